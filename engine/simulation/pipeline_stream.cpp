@@ -7,6 +7,7 @@
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/pipeline/table/plan_schema.h"
 #include "engine/query/sql/compile.h"
+#include "engine/simulation/fault_set.h"
 #include "engine/simulation/operator_stream.h"
 
 #include <array>
@@ -344,6 +345,8 @@ RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const Simulat
     const bool windows = random.chance(450);
     DrawnPipeline drawn{drawView(random, windows)};
     drawSink(shape, options.seed);
+    const bool hasLargeSteps = faultWords(options.faultSet).contains("large-steps");
+    shape.sink = shape.sink || hasLargeSteps;
     // A sink file takes only one output.
     if (!shape.sink && random.chance(150))
         drawn.query += std::string(" CREATE MATERIALIZED VIEW two AS SELECT max(n) FROM ")
@@ -356,6 +359,7 @@ RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const Simulat
         drawn.query += " -- as INSERT INTO";
     }
     shrinkForStages(shape, random, plan.stages.size(), options.length);
+    if (hasLargeSteps) shape.frameOutputBytes = 30 + random.below(100);
     RandomStream stream;
     if (windows && random.chance(150)) stream.idleMs = 50 + signedBelow(random, 900);
     DrawnRows rows;

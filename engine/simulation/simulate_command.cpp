@@ -158,6 +158,8 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
         {Mutant::kEarlyWatermark, "all,pipelines"},
         {Mutant::kCloseRoundEarly, "all,pipelines"},
         {Mutant::kCommitPartOfRound, "all,pipelines"},
+        {Mutant::kCommitPartOfStep, "pipelines,large-steps"},
+        {Mutant::kReleaseBeforeCommit, kPartitioned},
         {Mutant::kIgnoreQuietInput, kPartitioned},
         {Mutant::kIgnoreFence, kPartitioned},
         {Mutant::kApplyParcelTwice, kPartitioned},

@@ -12,6 +12,7 @@
 #include "engine/simulation/explained_disk.h"
 #include "engine/simulation/fault_set.h"
 #include "engine/simulation/hostile_sender.h"
+#include "engine/simulation/large_steps.h"
 #include "engine/simulation/operator_stream.h"
 #include "engine/simulation/pipeline_stream.h"
 #include "engine/simulation/planned_commands.h"
@@ -107,6 +108,7 @@ public:
         if (oneControl && (faults_.contains("all") || faults_.contains("replace-control")))
             rare_.controls = drawReplacements(options.seed, plan_.duration);
         keepOnly(plan_, faults_);
+        if (faults_.contains("large-steps")) enlargeSteps(shape_, plan_);
         shape_.operatorSpec.poison = poisoned_.drills();
         if (options_.onLine) explain();
     }
@@ -134,6 +136,8 @@ public:
         if (faults_.contains("all") || faults_.contains("commands")) planCommands();
         if (faults_.contains("all") || faults_.contains("reshard"))
             plan(drawReshards(options_.seed, plan_.duration, shape_));
+        if (faults_.contains("large-steps"))
+            plan(drawFrequentRescales(options_.seed, plan_.duration));
         if (faults_.contains("plans")) plan(drawPlans(options_.seed, plan_.duration, shape_));
         if (faults_.contains("standby")) plan(drawStandbys(options_.seed, plan_.duration, shape_));
         if (faults_.contains("members")) plan(drawElections(options_.seed, plan_.duration, shape_));

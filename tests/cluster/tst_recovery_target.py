@@ -42,6 +42,32 @@ class RecoveryTarget(PartitionedTest):
 
         self.wait_for(lambda: "RECOVERY TARGET MISSED" in self.leader().ctl("status").stdout)
 
+    def test_an_unchanged_shard_uploads_no_state_and_still_recovers(self):
+        self.orders = NatsOrders(self, inputs=2)
+        self.orders.send(500)
+        self.start_cluster(partitions=2, policy="fixed:50", query=f"""
+            CREATE TABLE t (n BIGINT) WITH (uri = '{self.orders.uri}');
+            SELECT count(DISTINCT n) AS c FROM t""")
+        self.assert_results("c\n500\n")
+
+        def checkpoints():
+            return {one["id"]: one["last_checkpoint"] for one in self.running()["shards"]}
+        self.running(lambda status: status["shards"] and all(
+            (one["last_checkpoint"] or {}).get("n") == one["applied_n"] for one in status["shards"]
+            if one["applied_n"]))
+        before = {shard: one for shard, one in checkpoints().items() if one and one["keys"] > 10}
+        self.assertTrue(before)
+        self.machines[1].end()
+        self.running()
+
+        for shard, old in before.items():
+            self.wait_for(lambda shard=shard, old=old: (
+                self.leader().ctl("checkpoint", shard, check=False)
+                and checkpoints().get(shard, old)["id"] > old["id"]))
+            self.assertEqual(checkpoints()[shard]["keys"], 0)
+        self.orders.send(1)
+        self.assert_results("c\n501\n")
+
     def test_a_promise_keeps_its_released_limits(self):
         self.begin(policy="promise")
         self.assertEqual(self.running(lambda status: status["shards"])["policy"], "promise:1s,4MB")

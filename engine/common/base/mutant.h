@@ -53,6 +53,8 @@ enum class Mutant : std::uint8_t {
     kOmitUnconfirmedOutputs,    // a checkpoint neither waits for its outputs nor stores them
     kCloseRoundEarly,           // a stage ends a round that an earlier stage still works on
     kCommitPartOfRound,         // a sink commits a round before it has the outputs of all shards
+    kCommitPartOfStep,          // a split or merge forces a commit while shards have work left
+    kReleaseBeforeCommit,       // a batch causes outputs before the partition log has it
     kEditWithoutBacklog,        // the new stages of an edit do not get the stored input
     kContinueWithoutFrames,     // a continued stage ignores the frames after its checkpoint
     kDivideWithoutPosition,     // new partitions read their input from its beginning
@@ -82,7 +84,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 42> kMutantNames{{
+inline constexpr std::array<MutantName, 44> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -118,6 +120,8 @@ inline constexpr std::array<MutantName, 42> kMutantNames{{
     {Mutant::kOmitUnconfirmedOutputs, "omit-unconfirmed-outputs"},
     {Mutant::kCloseRoundEarly, "close-round-early"},
     {Mutant::kCommitPartOfRound, "commit-part-of-round"},
+    {Mutant::kCommitPartOfStep, "commit-part-of-step"},
+    {Mutant::kReleaseBeforeCommit, "release-before-commit"},
     {Mutant::kEditWithoutBacklog, "edit-without-backlog"},
     {Mutant::kContinueWithoutFrames, "continue-without-frames"},
     {Mutant::kDivideWithoutPosition, "divide-without-position"},

@@ -1,7 +1,5 @@
 #include "engine/connectors/broker/feed_queue.h"
 
-#include "engine/connectors/source/arrival_notifier.h"
-
 #include <utility>
 
 namespace foreshard {
@@ -21,11 +19,7 @@ void FeedQueue::push(FeedChunk chunk)
     const std::lock_guard lock(mutex_);
     bytes_ += bytesOf(chunks_.emplace_back(std::move(chunk)));
     arrived_.notify_one();
-    if (!notice_) return;
-    const auto now = std::chrono::steady_clock::now();
-    if (now < nextNotice_) return;
-    nextNotice_ = now + ArrivalNotifier::kNoticeEvery;
-    notice_();
+    if (notice_ && chunks_.size() == 1) notice_();
 }
 
 void FeedQueue::publish(FeedState state)

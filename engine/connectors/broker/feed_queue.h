@@ -73,7 +73,6 @@ private:
     std::optional<FeedState> state_;
     std::optional<SourcePosition> durable_;
     std::function<void()> notice_;
-    std::chrono::steady_clock::time_point nextNotice_;
     bool closed_ = false;
     bool left_ = false;
 };

@@ -27,7 +27,7 @@ void Delivery::assign(const RouteTable& routes)
     followers_.keepOnly(known);
 }
 
-void Delivery::onSubscribe(const Subscribe& subscribe)
+void Delivery::onSubscribe(const Subscribe& subscribe, bool isHeld)
 {
     if (subscribe.follows) return onFollower(subscribe);
     const ShardId shard = subscribe.shard;
@@ -43,6 +43,7 @@ void Delivery::onSubscribe(const Subscribe& subscribe)
             backlog_.beginReplay(boxes_.core(), shard, subscribe.fromN - 1);
         core_.begin(subscribe);
     }
+    if (isHeld) return deliver(shard);
     env_.network.send("edge", nodeAddress(subscribe.node),
                       encode(Subscribed{{shard, subscribe.epoch},
                                         boxes_.core().lastDurable(shard),

@@ -28,7 +28,9 @@ public:
     Delivery(Env& env, BoxStore& boxes, BacklogCore& backlog, Fail fail);
 
     void assign(const RouteTable& routes);
-    void onSubscribe(const Subscribe& subscribe);
+    // `isHeld`: the owner gets its frames, but no answer yet, because that tells it where its
+    // reshard boundary is at the latest.
+    void onSubscribe(const Subscribe& subscribe, bool isHeld);
     void onApplied(const Applied& applied);
     void onTruncate(const Truncate& truncate);
     void onRetain(const Retain& retain);

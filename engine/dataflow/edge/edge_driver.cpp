@@ -97,8 +97,10 @@ Status EdgeDriver::start()
 Status EdgeDriver::openIntake()
 {
     if (!sourceOfKind(options_.schema, SourceKind::kPushed)) return {};
-    intake_ = std::make_unique<Intake>(
-        env_, [this](Strand::Task task) { ingest_->betweenReads(std::move(task)); });
+    intake_ = std::make_unique<Intake>(env_, [this](Strand::Task task) {
+        ingest_->betweenReads(std::move(task));
+        ingest_->noteInput();
+    });
     if (replica_) intake_->onLoss([this](const std::string& text) { options_.replica->say(text); });
     return intake_->open();
 }
@@ -129,7 +131,11 @@ void EdgeDriver::onMessage(const std::string& from, const Bytes& message)
     if (!decoded.ok() || !speaksForItself(from, *decoded)) return;
     std::visit(Overloaded{
                    [this](const RouteTable& m) { onRoutes(m); },
-                   [this](const Subscribe& m) { delivery_->onSubscribe(m); },
+                   [this](const Subscribe& m) {
+                       const StageDriver* const stages = ingest_->stages();
+                       delivery_->onSubscribe(
+                           m, stages != nullptr && stages->rounds().drain().holds(m.shard));
+                   },
                    [this](const Applied& m) {
                        timer_.noteWork();
                        delivery_->onApplied(m);

@@ -131,7 +131,7 @@ Status Ingest::open(PushQueue* pushed)
                                       position_));
     const sql::Plan* const plan = stages_ ? &stages_->cutter().plan() : nullptr;
     pipeline_.reader().requestNotices(
-        [&strand = env_.strand, task = lifetime_.guard([this] { reading_.timer->noteWork(); })] {
+        [&strand = env_.strand, task = lifetime_.guard([this] { noteInput(); })] {
             strand.post(task);
         });
     FS_TRY_STATUS(pipeline_.open(boxes_, pushed, timeRulesOf(options_, plan)));
@@ -141,10 +141,10 @@ Status Ingest::open(PushQueue* pushed)
     if (plan != nullptr)
         reading_.pace = {BatchPace::periodOf(options_.latencyBudget, plan->stages.size()),
                          plan->sources.size()};
-    const bool mayRest = pipeline_.reader().announcesArrivals();
-    if (mayRest)
+    const bool isAnnounced = pipeline_.reader().announcesArrivals();
+    if (isAnnounced && options_.partition.isPartitioned() && !pipeline_.reader().watchesFiles())
         reading_.timer->allowRests(job.reachMs() > 0 ? kRestWithWindows : TickTimer::kIdlePeriod);
-    if (time_.on() || stages_ || mayRest) bringTime();
+    if (time_.on() || stages_ || isAnnounced) bringTime();
     return {};
 }
 
@@ -293,7 +293,9 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
                                             : Nanos{0};
     if (news.records > 0 || news.hasBacklog || pipeline_.blocks() > 0 || isOver())
         reading_.timer->noteWork();
-    const bool rests = reading_.timer->defersRead();
+    const bool rests =
+        reading_.timer->defersRead(news.records == 0 && !news.hasBacklog && !reading_.holds
+                                   && pipeline_.reader().announcesArrivals());
     if (!readScheduled_ && !news.last && !rests) readSoon(std::max(pause, least));
     appendBlocks();
 }

@@ -68,6 +68,12 @@ public:
     bool finished() const;
     // See BlockPipeline.
     void betweenReads(Strand::Task task) { pipeline_.betweenReads(std::move(task)); }
+    // A source has announced input.
+    void noteInput()
+    {
+        reading_.timer->noteInput();
+        if (reading_.timer->takeRead() && !readScheduled_) readSoon(Nanos{0});
+    }
     void heard(const Applied& applied) { time_.heard(applied); }
     // For SourcePause::inspect().
     EdgeRest rest();

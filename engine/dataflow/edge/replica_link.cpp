@@ -1,5 +1,6 @@
 #include "engine/dataflow/edge/replica_link.h"
 
+#include "engine/common/base/mutant.h"
 #include "engine/common/env/forwarding_disk.h"
 
 #include <algorithm>
@@ -54,6 +55,8 @@ void ReplicaLink::begin(bool pushed)
     boxes_.copyTo([this](std::uint64_t batch, std::vector<SealedFrame> frames) {
         options_.replica->publish(
             {batch, std::move(frames), std::exchange(saved_, {}), std::exchange(recipe_, {})});
+        if (mutant(Mutant::kReleaseBeforeCommit))
+            sourceEnv_.strand.post(lifetime_.guard([this, batch] { boxes_.copied(batch); }));
     });
     const auto onStrand = lifetime_.guard([this](const Result<std::uint64_t>& copied) {
         if (!copied.ok()) return fail_(copied.error().during("replicate the buffer boxes"));

@@ -1,9 +1,8 @@
 #pragma once
-// RestTimer schedules the periodic step of Ingest. An idle partition whose sources announce their
-// input rests: the step is rare then, and only the step reads. Knows no source. Lives on the edge's
-// strand.
+// RestTimer schedules the periodic step of Ingest. While an edge waits for a notice of input, only
+// that step reads. An idle partition also rests: the step is rare then. Knows no source. Lives on
+// the edge's strand.
 #include "engine/common/env/env.h"
-#include "engine/connectors/source/arrival_notifier.h"
 
 #include <utility>
 
@@ -31,18 +30,29 @@ public:
         workAt_ = strand_.now();
         if (std::exchange(rests_, false)) post(0ns);
     }
-    // Call after each read. True: the edge rests, and leaves the next read to a step.
-    bool defersRead()
+    void noteInput()
     {
-        rests_ = owesRead_ = period_ > 0ns && strand_.now() - workAt_ >= kRestAfter;
-        return rests_;
+        hasInput_ = true;
+        noteWork();
     }
-    // Whether the running step has to read.
-    bool takeRead() { return std::exchange(owesRead_, rests_); }
+    // Call after each read. `mayWait`: the read was empty, and new input will be announced. True:
+    // the next read follows a notice or a step.
+    bool defersRead(bool mayWait)
+    {
+        // The input may have arrived just after the read.
+        owesRead_ = !std::exchange(hasInput_, false) && mayWait;
+        rests_ = owesRead_ && period_ > 0ns && strand_.now() - workAt_ >= kRestAfter;
+        return owesRead_;
+    }
+    // Whether the running step or notice has to read.
+    bool takeRead()
+    {
+        if (owesRead_) hasInput_ = false;
+        return std::exchange(owesRead_, false);
+    }
 
 private:
-    // The first input of a rest must cause a notice.
-    static constexpr Nanos kRestAfter = 2 * ArrivalNotifier::kNoticeEvery;
+    static constexpr Nanos kRestAfter = 2s;
 
     void post(Nanos delay)
     {
@@ -56,6 +66,7 @@ private:
     Nanos period_{0};
     Instant workAt_;
     bool rests_ = false;
+    bool hasInput_ = false;
     bool owesRead_ = false;
     std::uint64_t scheduled_ = 0;
     Lifetime lifetime_;

@@ -1,5 +1,6 @@
 #include "engine/dataflow/edge/source_reader.h"
 
+#include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/arrival_notifier.h"
 #include "engine/dataflow/edge/shuffle/shuffled_source.h"
 
@@ -16,9 +17,20 @@ SourceReader::SourceReader(const Env& env, const EdgeOptions& options)
 // The sources of a job with several are only visible while they are opened.
 void SourceReader::requestNotices(std::function<void()> notice)
 {
-    // A shuffled source also polls its inbox.
-    if (!options_.partition.isPartitioned() || needsShuffledSource(options_)) return;
-    if (!doors_ || !doors_->openBroker) return;
+    // A shuffled source also polls its inbox, and a paced one its clock.
+    if (!doors_ || needsShuffledSource(options_) || options_.ratePerSecond > 0) return;
+    std::vector<std::string> paths;
+    for (std::size_t i = 0; i == 0 || i < options_.schema.sources.size(); ++i) {
+        const Result<SourceUri> uri = parseSourceUri(sourceText(options_.schema, i));
+        if (!uri.ok() || uri->isColumnar()) continue;
+        if (uri->kind == SourceKind::kPushed) ++notifiers_;
+        if (uri->kind == SourceKind::kFile) paths.push_back(uri->path);
+    }
+    auto* const files = dynamic_cast<FileNotifier*>(doors_->files.get());
+    if (files != nullptr && !paths.empty() && !options_.finishAtEnd && !options_.wrapSource)
+        watch_ = files->watch(paths, notice);
+    if (watch_) notifiers_ += paths.size();
+    if (!doors_->openBroker) return;
     doors_ = std::make_shared<SourceDoors>(*doors_);
     doors_->openBroker = [this, notice = std::move(notice)](const SourceRequest& request) {
         Result<std::unique_ptr<Source>> source = options_.doors->openBroker(request);

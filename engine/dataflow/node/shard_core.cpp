@@ -59,7 +59,7 @@ bool ShardCore::takeCaughtUp()
     return caughtUp;
 }
 
-std::optional<ShardCore::Due> ShardCore::due(Instant now) const
+std::optional<ShardCore::Due> ShardCore::due(Instant now, bool isUploaded) const
 {
     const bool idle = applied_ == checkpointed_ && !rebase_;
     // A command brings the first repeat forward, because a full broker cannot wait for it.
@@ -71,6 +71,9 @@ std::optional<ShardCore::Due> ShardCore::due(Instant now) const
     if (!requested_ && now < nextDue()) return std::nullopt;
     Due due;
     due.reason = requested_.value_or(CheckpointReason::kInterval);
+    // An empty delta replaces the previous one, so only new owners lengthen the chain.
+    if (isUploaded && !needFull_ && newest_.value != 0 && deltas_ < 2 * kChainDeltasOfLarge)
+        return Due{CheckpointKind::kDelta, emptyBase_.value_or(newest_), due.reason, true};
     const bool full = needFull_ || (idle && repeated_) || newest_.value == 0 || hasLongChain();
     due.kind = full ? CheckpointKind::kFull : CheckpointKind::kDelta;
     due.base = full ? CheckpointId{} : newest_;
@@ -89,7 +92,12 @@ void ShardCore::setInterval(Nanos interval, Instant now)
     if (interval == interval_) return;
     const double shareLeft = toSeconds(nextDue() - now) / toSeconds(std::max(interval_, Nanos{1}));
     const auto left = duration_cast<Nanos>(interval * std::max(shareLeft, 0.0));
-    last_.unalignedDue = std::clamp(now + left, last_.start + interval / 2, last_.start + interval);
+    // A long interval follows the load, so the shares add up to a constant amount of replay.
+    const bool followsLoad =
+        std::min(interval, interval_) > kPromiseIntervalMax && 2 * interval > interval_;
+    last_.unalignedDue =
+        followsLoad ? now + left
+                    : std::clamp(now + left, last_.start + interval / 2, last_.start + interval);
     last_.unalignedLeft = kUnalignedCheckpoints;
     interval_ = interval;
     last_.packDeadline = std::min(last_.packDeadline, last_.start + interval / 2);
@@ -106,7 +114,7 @@ bool ShardCore::hasLongChain() const
            || deltas_ >= kChainDeltasOfLarge;
 }
 
-void ShardCore::started(Instant now, CheckpointKind kind)
+void ShardCore::started(Instant now, CheckpointKind kind, bool isEmpty)
 {
     FS_CHECK(!inFlight_);
     inFlight_ = true;
@@ -117,7 +125,9 @@ void ShardCore::started(Instant now, CheckpointKind kind)
     if (last_.unalignedLeft > 0) --last_.unalignedLeft;
     last_.packDeadline = requested_ ? now : now + interval_ / 2;
     requested_.reset();
-    deltas_ = kind == CheckpointKind::kFull ? 0 : deltas_ + 1;
+    isEmpty = isEmpty && kind == CheckpointKind::kDelta;
+    if (!isEmpty || !emptyBase_) deltas_ = kind == CheckpointKind::kFull ? 0 : deltas_ + 1;
+    emptyBase_ = isEmpty ? std::optional(emptyBase_.value_or(newest_)) : std::nullopt;
     if (kind == CheckpointKind::kFull) needFull_ = rebase_ = false;
 }
 

@@ -21,7 +21,8 @@ public:
     // After this long without damage the pause behind the next damage is a short one again.
     static constexpr Nanos kQuiet = 30s;
     // An idle shard repeats its checkpoint, because boxes are truncated only up to the
-    // second-newest one. Later repeats are full, so that old checkpoint files can be deleted.
+    // second-newest one. Without a repository, later repeats are full, so that old checkpoint files
+    // can be deleted.
     static constexpr Nanos kIdle = 1min;
     static constexpr Nanos kIdleAgain = 60min;
     static constexpr Nanos kOutputWait = 500ms;
@@ -36,6 +37,7 @@ public:
         CheckpointKind kind = CheckpointKind::kFull;
         CheckpointId base;
         CheckpointReason reason = CheckpointReason::kInterval;
+        bool isEmpty = false;  // a delta that only advances the shard's position
     };
 
     // `restoredN` and `newest` describe the state loaded (0 and {} for an empty one).
@@ -55,8 +57,8 @@ public:
     // The newest checkpoint of this shard that the node knows to be listed.
     CheckpointId newest() const { return newest_; }
 
-    // The elapsed share of the interval is kept, but the next checkpoint follows the last one after
-    // between half and all of the new interval.
+    // The elapsed share of the interval is kept. Unless a long interval changes gradually, the next
+    // checkpoint still follows the last one after between half and all of the new interval.
     void setInterval(Nanos interval, Instant now);
     Nanos interval() const { return interval_; }
     // Asks for a checkpoint as soon as possible, whatever the interval.
@@ -64,8 +66,9 @@ public:
     // The end of the stream waits for the checkpoint: a long pause behind damage ends soon.
     void hurry(Instant now) { pausedUntil_ = std::min(pausedUntil_, now + kHurriedPause); }
     // The checkpoint to start now, if any. At most one is under way.
-    std::optional<Due> due(Instant now) const;
-    void started(Instant now, CheckpointKind kind);
+    // `isUploaded`: a repository has the current state, from the newest checkpoint.
+    std::optional<Due> due(Instant now, bool isUploaded = false) const;
+    void started(Instant now, CheckpointKind kind, bool isEmpty = false);
     // The started checkpoint gives way to frames until then. A longer delay would endanger the
     // recovery target, and a requested checkpoint is being waited for.
     Instant packDeadline() const { return requested_ ? last_.start : last_.packDeadline; }
@@ -103,6 +106,7 @@ private:
     FrameNo checkpointed_;
     FrameNo startedN_ = 0;
     CheckpointId newest_;
+    std::optional<CheckpointId> emptyBase_;  // of the last checkpoint, if that was empty
     Nanos interval_;
     struct {
         Instant start;

@@ -63,6 +63,14 @@ void makeFullIfStateless(CheckpointInfo& next, const KeyedState& state,
     next.base = {};
 }
 
+// One of these differs after any change that KeyedState::changedKeys() omits. In a flag-defined
+// job, even a frame without records can expire final rows.
+std::array<std::uint64_t, 2> changeCounts(const Assign& assign, const ShardCore& core,
+                                          const KeyedState& state, std::uint64_t records)
+{
+    return {assign.stage == 0 ? core.appliedN() : records, state.keys()};
+}
+
 std::int64_t nextTimerMs(KeyedState& state)
 {
     const TimerQueue::Timer* const next = state.timers().next();
@@ -129,9 +137,11 @@ Status ShardRunner::restore(RestoredShard restored)
         recordsApplied_ = assigned_.chain.back().recordsApplied;
         FS_TRY_STATUS(outputs_.restore(restored.outputs, assigned_.chain.back().n,
                                        context_.env.strand.now()));
+        savedCounts_ = changeCounts(assigned_, core_, *state_, recordsApplied_);
         // A full checkpoint would delay committed outputs, and the replay of the other shards.
-        if ((follows() || isAfterFailure(assigned_))
-            && assigned_.chain.front().bytes > context_.piecesOfBytes)
+        const bool isLarge = assigned_.chain.front().bytes > context_.piecesOfBytes;
+        if ((isLarge && (follows() || isAfterFailure(assigned_)))
+            || (context_.env.disk.repository() != nullptr && state_->keys() > 0))
             core_.continueChain(assigned_.chain);
         if (assigned_.replaysAncestors) core_.reshaped();
     }
@@ -155,7 +165,12 @@ void ShardRunner::subscribeAgain(Instant now)
 void ShardRunner::tick(Instant now, bool mayCheckpoint)
 {
     if (fenced_ || gaveUp() || !state_.maintain()) return;
-    if (!subscribed_ && now - lastSubscribe_ >= kRepeat) subscribeAgain(now);
+    if (!subscribed_ && now - lastSubscribe_ >= kRepeat) {
+        // A BoundaryDrain may be waiting for this.
+        if (!follows() && context_.job.routeOf(assigned_.stage).inRounds)
+            sendApplied(context_, assigned_, core_.appliedN(), *state_, outputs_);
+        subscribeAgain(now);
+    }
     if (announcing_ && now - lastAnnounce_ >= kRepeat) {
         lastAnnounce_ = now;
         context_.send("control", CheckpointDone{context_.node, announced_});
@@ -170,10 +185,11 @@ void ShardRunner::tick(Instant now, bool mayCheckpoint)
         sendApplied(context_, assigned_, core_.appliedN(), *state_, outputs_);
     storeIfConfirmed();
     if (outputs_.wantsCheckpoint()) core_.request(CheckpointReason::kOutputs);
-    const auto due = mayCheckpoint && !packed_ && seam_->mayCheckpoint() && !follows()
-                         ? core_.due(now)
-                         : std::nullopt;
-    if (due) startCheckpoint(now, *due);
+    if (!mayCheckpoint || packed_ || !seam_->mayCheckpoint() || follows()) return;
+    const bool isUploaded =
+        context_.env.disk.repository() != nullptr && state_->changedKeys() == 0
+        && savedCounts_ == changeCounts(assigned_, core_, *state_, recordsApplied_);
+    if (const auto due = core_.due(now, isUploaded)) startCheckpoint(now, *due);
 }
 
 void ShardRunner::startCheckpoint(Instant now, const ShardCore::Due& due)
@@ -185,7 +201,8 @@ void ShardRunner::startCheckpoint(Instant now, const ShardCore::Due& due)
     info.wallMs = context_.env.strand.wallNow();
     info.slotsSince = seam_->stateSince();
     packed_ = std::make_unique<CheckpointPack>(context_, state_, std::move(info), outputs_.last());
-    core_.started(now, packed_->info().kind);
+    savedCounts_ = changeCounts(assigned_, core_, *state_, recordsApplied_);
+    core_.started(now, packed_->info().kind, due.isEmpty);
     packSome();
 }
 

@@ -139,6 +139,7 @@ private:
     std::list<SharedFrame> waiting_;
     Offset appliedOffset_ = 0;
     std::uint64_t recordsApplied_ = 0;
+    std::array<std::uint64_t, 2> savedCounts_{};  // see changeCounts()
     std::int64_t busyNanos_ = 0;
     std::int64_t checkpointNanos_ = 0;
     TimerReport timers_;

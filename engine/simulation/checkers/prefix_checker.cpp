@@ -57,12 +57,10 @@ void checkPrefixes(const StageEvidence& run, const sql::Plan& plan, const Output
     for (const auto& [digest, end] : ledger.views)
         ends.insert(end);
     const std::set<std::uint64_t> valid = prefixDigests(plan, *run.stream.pipeline, ends);
-    // docs/concepts/guarantees.md states the exceptions for changes that exceed a frame.
     for (const auto& [digest, end] : ledger.views)
-        if (!valid.contains(digest) && !changes.exceedsFrames)
+        if (!valid.contains(digest))
             violations.report("prefixes", "the view at offset " + std::to_string(end)
                                               + " is the result of no prefix of the input");
-    if (changes.exceedsFrames && !ledger.reshards.empty()) return;
     for (const std::map<ShardId, FrameNo>& commit : ledger.commits) {
         if (ledger.tornFiles.contains(commit) || valid.contains(digestUpTo(changes, commit)))
             continue;

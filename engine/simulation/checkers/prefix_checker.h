@@ -9,7 +9,6 @@ namespace foreshard::sim {
 // Of the plan's first output, from a replay.
 struct OutputChanges {
     std::map<ShardId, std::map<FrameNo, std::uint64_t>> digests;  // see digestOfRow()
-    bool exceedsFrames = false;                                   // a frame has left work undone
 };
 
 // Adds the first view to the ledger, if the directory has one that can be read.

@@ -175,9 +175,6 @@ private:
             const Frame& frame = *shard.frames.front();
             shard.n = frame.header.n;
             takeOutput(id, run_.job.replayFrame(shard.state, stageOf(id), frame, {}).value());
-            if (plan_.stages[stageOf(id) - 1].output
-                && EntryStore(shard.state).nextDue(frame.header.eventTimeMs) != nullptr)
-                changes_.exceedsFrames = true;
             checkState(id);
         }
     }

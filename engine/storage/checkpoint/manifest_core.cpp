@@ -63,6 +63,15 @@ void noteRead(std::vector<CheckpointInfo>& list, const CheckpointInfo& back)
     }
 }
 
+// The empty deltas of an unchanged shard all have the same base.
+bool isReplaced(const CheckpointInfo& info, const CheckpointInfo& next,
+                const std::vector<CheckpointInfo>& list)
+{
+    return info.kind == CheckpointKind::kDelta && info.keys == 0 && !isInvalidated(info)
+           && next.base == info.base && next.epoch == info.epoch && !next.setsBack
+           && std::ranges::count(list, info.id, &CheckpointInfo::base) == 0;
+}
+
 }  // namespace
 
 ManifestCore ManifestCore::history()
@@ -181,7 +190,8 @@ void ManifestCore::prune(std::vector<CheckpointInfo>& list,
 {
     const CheckpointInfo* oldest = forgets_ ? verified(list, keepMin_) : nullptr;
     if (oldest == nullptr) return;
-    CheckpointId keepFrom = oldest->id;
+    const CheckpointId oldestId = oldest->id;
+    CheckpointId keepFrom = oldestId;
     const std::vector<CheckpointId> full = fullsBelow(list);
     for (std::size_t i = 0; i < list.size(); ++i) {
         if (list[i].id >= oldest->id && !isInvalidated(list[i]))
@@ -192,6 +202,14 @@ void ManifestCore::prune(std::vector<CheckpointInfo>& list,
     });
     forgotten.insert(forgotten.end(), list.begin(), end);
     list.erase(list.begin(), end);
+    for (auto info = list.begin(); info->id < oldestId;) {
+        if (!isReplaced(*info, *std::next(info), list)) {
+            ++info;
+            continue;
+        }
+        forgotten.push_back(*info);
+        info = list.erase(info);
+    }
 }
 
 const std::vector<CheckpointInfo>& ManifestCore::of(ShardId shard) const

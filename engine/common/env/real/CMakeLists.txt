@@ -12,6 +12,7 @@ fs_add_module(engine_env_real
         posix_disk.cpp
         posix_file.cpp
         posix_file_tree.cpp
+        posix_file_watch.cpp
         posix_input.cpp
         posix_io.cpp
         private_file.cpp

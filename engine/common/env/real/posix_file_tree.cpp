@@ -1,5 +1,6 @@
 #include "engine/common/env/real/posix_file_tree.h"
 
+#include "engine/common/env/real/posix_file_watch.h"
 #include "engine/common/env/real/posix_input.h"
 #include "engine/common/env/real/posix_io.h"
 
@@ -38,7 +39,7 @@ std::optional<FileFacts> factsOf(int fd, const std::string& path)
                      nanosOf(info.stx_mtime)};
 }
 
-class PosixFileTree final : public FileTree {
+class PosixFileTree final : public FileTree, public FileNotifier {
 public:
     Kind kindOf(const std::string& path) override
     {
@@ -79,6 +80,12 @@ public:
     {
         char events[64U << 10U];
         return events_ && ::read(events_->get(), events, sizeof events) > 0;
+    }
+
+    std::unique_ptr<Watch> watch(std::vector<std::string> paths,
+                                 std::function<void()> notice) override
+    {
+        return watchPosixFiles(std::move(paths), std::move(notice));
     }
 
 private:

@@ -6,20 +6,33 @@
 
 namespace foreshard {
 
+std::map<std::uint32_t, std::uint64_t> outputLayouts(const RoundRules& rules,
+                                                     const RouteTable& routes)
+{
+    std::map<std::uint32_t, std::uint64_t> layouts;
+    for (const ShardAssignment& owner : routes.shards)
+        if (owner.stage > 0 && rules.stages[owner.stage - 1].isOutput && !owner.slots.empty())
+            layouts[owner.stage] +=
+                SplitMix64(owner.slotsSince.value << 32U | owner.shard.value).next();
+    return layouts;
+}
+
 void CommitPoints::assign(const RouteTable& routes)
 {
+    noteShards(routes);
+    for (const auto& [stage, layout] : outputLayouts(rules_, routes))
+        if (std::exchange(progress_.rounds.layouts[stage], layout) != layout) addBoundary(stage);
+    sendBoundaries();
+}
+
+void CommitPoints::noteShards(const RouteTable& routes)
+{
     std::map<ShardId, Shard> before = std::exchange(shards_, {});
-    std::map<std::uint32_t, std::uint64_t> layouts;
     for (const ShardAssignment& owner : routes.shards) {
         if (owner.stage == 0 || !rules_.stages[owner.stage - 1].isOutput) continue;
         shards_.insert(before.extract(owner.shard));
         shards_[owner.shard].stage = owner.stage;
-        if (owner.slots.empty()) continue;
-        layouts[owner.stage] +=
-            SplitMix64(owner.slotsSince.value << 32U | owner.shard.value).next();
     }
-    for (const auto& [stage, layout] : layouts)
-        if (std::exchange(progress_.rounds.layouts[stage], layout) != layout) addBoundary(stage);
     for (OutputRound& boundary : progress_.rounds.boundaries)
         std::erase_if(boundary.ends,
                       [this](const RoundEnd& end) { return !shards_.contains(end.shard); });

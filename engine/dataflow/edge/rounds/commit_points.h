@@ -7,6 +7,10 @@
 
 namespace foreshard {
 
+// As RoundProgress::layouts.
+std::map<std::uint32_t, std::uint64_t> outputLayouts(const RoundRules& rules,
+                                                     const RouteTable& routes);
+
 class CommitPoints {
 public:
     // Both outlive it.
@@ -16,6 +20,8 @@ public:
     }
 
     void assign(const RouteTable& routes);
+    // As assign(), but adds no point yet.
+    void noteShards(const RouteTable& routes);
     void heard(const Applied& applied);
     // REQUIRES: the shards have applied the round, which began after the last split or merge.
     void add(OutputRound round);

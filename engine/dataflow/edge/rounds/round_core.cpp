@@ -29,6 +29,7 @@ RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCo
       watermarks_(watermarks),
       pace_(rules_.crossesShuffles),
       commits_(rules_, progress),
+      drain_(rules_, progress),
       stages_(plan.stages.size()),
       owner_(progress.rounds.reserved + 1)
 {
@@ -51,6 +52,7 @@ void RoundCore::assign(const RouteTable& routes)
         Shard& shard = shards_[owner.shard];
         if (isKnown && shard.slotsSince == owner.slotsSince) continue;
         shard = {owner.stage - 1, owner.slotsSince, progress_.shards[owner.shard].lastN};
+        shard.released = shard.sent + 1;
         isResharded = !isFirst;
     }
     if (isResharded) abandon(started_);
@@ -61,12 +63,14 @@ void RoundCore::sent(ShardId id, FrameNo n)
     const auto found = shards_.find(id);
     if (found == shards_.end()) return;
     found->second.sent = n;
+    if (drain_.isActive()) found->second.needsFrame = true;
     needed_ = std::max(needed_, stages_[found->second.stage].closed() + 1);
 }
 
 void RoundCore::heard(const Applied& applied)
 {
     commits_.heard(applied);
+    drain_.heard(applied);
     const auto found = shards_.find(applied.shard);
     if (found == shards_.end()) return;
     Shard& shard = found->second;
@@ -218,11 +222,23 @@ bool RoundCore::mayClose(std::size_t stage) const
            });
 }
 
+// A shard with work left would keep its changes while the other shards release theirs.
+bool RoundCore::mayRelease(std::size_t stage) const
+{
+    const RoundRules::Stage& rule = rules_.stages[stage];
+    if (!rule.holds && !(rule.isOutput && progress_.rounds.hasTransactions)) return true;
+    return std::ranges::all_of(stages_[stage].shards, [&](ShardId id) {
+        const Shard& shard = shards_.at(id);
+        return shard.heard.n >= std::max(shard.released, rule.leavesWork ? shard.sent : 0)
+               && shard.heard.wakeMs > watermarks_.watermarkMs(stage);
+    });
+}
+
 RoundCore::Closing RoundCore::closing() const
 {
     Closing all;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
-        if (!mayClose(i)) continue;
+        if (!mayClose(i) || !mayRelease(i)) continue;
         all.stages |= std::uint64_t{1} << i;
         for (const ShardId id : stages_[i].shards)
             if (needsFrame(shards_.at(id))) all.shards.push_back(id);
@@ -240,6 +256,7 @@ void RoundCore::stamp(FrameHeader& header, std::uint64_t closingStages)
     const RoundRules::Stage& rule = rules_.stages[shard.stage];
     const bool holds = rule.holds || (rule.isOutput && progress_.rounds.hasTransactions);
     shard.needsFrame = holds && !closes;
+    if (!shard.needsFrame) shard.released = header.n;
     if (holds)
         sql::setOutputMode(header, closes ? sql::OutputMode::kRelease : sql::OutputMode::kHoldBack);
 }
@@ -265,7 +282,7 @@ bool RoundCore::close()
 bool RoundCore::isIdle() const
 {
     const bool mayStart = progress_.rounds.mayEndRound() && !isAlone_;
-    return oldestEnded(rules_, stages_, started_) == started_
+    return !drain_.isActive() && oldestEnded(rules_, stages_, started_) == started_
            && (!mayStart || std::max(needed_, startedElsewhere_) <= started_);
 }
 
@@ -274,7 +291,9 @@ std::vector<OutputRound> RoundCore::pending() const
     std::vector<OutputRound> rounds;
     for (std::uint32_t i = 0; i < stages_.size(); ++i) {
         const Stage& stage = stages_[i];
-        if (!rules_.stages[i].isOutput || stage.ended >= needed_) continue;
+        // Without ends, the sink accepts all outputs.
+        if (rules_.stages[i].isOutput && drain_.isActive()) rounds.push_back({i + 1});
+        if (!rules_.stages[i].isOutput || stage.ended >= needed_ || drain_.isActive()) continue;
         OutputRound& round = rounds.emplace_back(OutputRound{i + 1});
         for (const ShardId id : stage.shards)
             round.ends.push_back({id, std::min(shards_.at(id).sent, outputLimit(i, id))});

@@ -3,6 +3,7 @@
 // order of their rounds. docs/internals/rounds.md has the protocol and its terms. Stages are
 // indexes into Plan::stages. Pure.
 #include "engine/common/model/frame.h"
+#include "engine/dataflow/edge/rounds/boundary_drain.h"
 #include "engine/dataflow/edge/rounds/commit_points.h"
 #include "engine/dataflow/edge/rounds/round_pace.h"
 #include "engine/dataflow/edge/stages/watermark_core.h"
@@ -29,6 +30,8 @@ public:
     const RoundRules& rules() const { return rules_; }
     RoundPace& pace() { return pace_; }
     CommitPoints& commits() { return commits_; }
+    BoundaryDrain& drain() { return drain_; }
+    const BoundaryDrain& drain() const { return drain_; }
 
     void assign(const RouteTable& routes);
     void sent(ShardId id, FrameNo n);
@@ -75,6 +78,7 @@ private:
         std::int64_t sentMs = kNoTime;  // the watermark of that frame
         Applied heard = {};
         bool needsFrame = true;  // it is unknown, or may hold changes
+        FrameNo released = 0;    // the newest frame that may have left rows in a queue
     };
     // The last frames of a round that a stage has closed.
     struct Cut {
@@ -97,6 +101,7 @@ private:
 
     bool needsFrame(const Shard& shard) const;
     bool mayClose(std::size_t stage) const;
+    bool mayRelease(std::size_t stage) const;
     bool start(Instant now, bool inputIsOver);
     bool end(std::size_t index);
     void limitWatermarks();
@@ -106,6 +111,7 @@ private:
     WatermarkCore& watermarks_;
     RoundPace pace_;
     CommitPoints commits_;
+    BoundaryDrain drain_;
     std::map<ShardId, Shard> shards_;  // without those that a merge ends
     std::vector<Stage> stages_;
     std::uint64_t owner_;  // see RoundMark

@@ -1,6 +1,7 @@
 #include "engine/dataflow/edge/rounds/round_rules.h"
 
 #include "engine/query/pipeline/function_stage.h"
+#include "engine/query/pipeline/operators/stage_operator.h"
 
 #include <algorithm>
 #include <set>
@@ -37,6 +38,17 @@ bool readsOneShuffledSource(const sql::Plan& plan, const sql::Stage& stage)
            && std::ranges::all_of(sender.inputs, &sql::StageInput::fromSource);
 }
 
+bool mayLeaveWork(const sql::Stage& stage)
+{
+    if (stage.ttlMs != 0 || sql::defersRows(stage)) return true;
+    if (const auto* const group = std::get_if<sql::GroupOperator>(&stage.operation))
+        return group->window.has_value();
+    if (const auto* const top = std::get_if<sql::TopOperator>(&stage.operation))
+        return top->perWindow;
+    return !std::holds_alternative<sql::PassOperator>(stage.operation)
+           && !std::holds_alternative<sql::UpsertOperator>(stage.operation);
+}
+
 bool isConsistentOutput(const sql::Plan& plan, const sql::Stage& stage)
 {
     return stage.output && plan.outputs[*stage.output].isConsistent;
@@ -68,6 +80,9 @@ RoundRules RoundRules::of(const sql::Plan& plan)
         const sql::Stage& planned = plan.stages[index];
         Stage& stage = rules.stages[index];
         stage.isOutput = isConsistentOutput(plan, planned);
+        stage.commits =
+            stage.isOutput && planned.output && sql::goesToSink(plan.outputs[*planned.output]);
+        stage.leavesWork = mayLeaveWork(planned);
         stage.isShuffle = planned.shuffle.has_value();
         stage.takesPart = stage.isOutput || !stage.readers.empty();
         if (!stage.takesPart) continue;

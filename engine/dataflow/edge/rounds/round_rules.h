@@ -14,6 +14,9 @@ struct RoundRules {
         bool holds = false;
         std::vector<std::size_t> inputs = {};  // the stages whose rounds it waits for
         std::vector<std::size_t> readers = {};
+        bool commits = false;  // an output that a sink may get
+        // A frame may leave due timers or deferred input.
+        bool leavesWork = false;
     };
 
     static RoundRules of(const sql::Plan& plan);

@@ -94,6 +94,7 @@ void sendToSink(CommitPoints& commits, Network& network)
 
 bool admitsSourceBlock(const RoundCore& rounds, const CutBlock& block)
 {
+    if (rounds.drain().isActive()) return false;
     return std::ranges::all_of(block.frames, [&rounds](const BoxFrame& one) {
         return rounds.admitsSourceRows(one.frame.header.shard);
     });
@@ -152,8 +153,9 @@ Status StageDriver::assign(const RouteTable& routes)
                            "damaged or lost: run `foreshard verify`, and restore the file from a "
                            "backup"};
     }
-    watermarks_.assign(routes, progress_.shards);
-    rounds_.assign(routes);
+    rounds_.commits().noteShards(routes);
+    rounds_.drain().assign(routes);
+    adoptRoutes();
     pace_.assign(routes);
     for (const ShardId ended : exchange_.assign(routes, progress_.shards)) {
         progress_.shards.erase(ended);
@@ -161,6 +163,14 @@ Status StageDriver::assign(const RouteTable& routes)
     }
     pollSoon();
     return {};
+}
+
+void StageDriver::adoptRoutes()
+{
+    const std::optional<RouteTable> routes = rounds_.drain().finish();
+    if (!routes) return;
+    watermarks_.assign(*routes, progress_.shards);
+    rounds_.assign(*routes);
 }
 
 Status StageDriver::onOutput(OutputBatch batch)
@@ -180,6 +190,7 @@ void StageDriver::onApplied(const Applied& applied)
     if (!exchange_.isOwner(applied, applied.node)) return;
     watermarks_.heard(applied);
     rounds_.heard(applied);
+    adoptRoutes();
     pace_.applied(applied.shard, applied.n, context_.env.strand.now());
     pollSoon();
 }
@@ -296,7 +307,7 @@ void StageDriver::advanceTime(const Input& input)
 Status StageDriver::advance(const Input& input, const Routing& routing)
 {
     // After the end, no split or merge brings a row or a due timer.
-    if (finished_) return {};
+    if (finished_ || rounds_.drain().isActive()) return {};
     const Instant now = context_.env.strand.now();
     const bool mayWait = !input.over && !isBulk(context_);
     if (context_.backlog.bytes() > 0 && nextBatch_.keepWaiting(now, mayWait)) return {};
@@ -329,6 +340,7 @@ bool StageDriver::wantsBatch(const Routing& routing, bool diskIsIdle) const
 {
     // Only a shuffle has frames before the first block.
     if (finished_ || (!shuffles_ && progress_.arrivalMs == kNoTime)) return false;
+    if (rounds_.drain().isActive()) return !rounds_.drain().waiting().empty();
     const auto isBeingCut = [](const OutputPipeline& one) {
         return one.blocks() > 0 && !one.front().finished;
     };
@@ -393,8 +405,26 @@ StageDriver::Appended StageDriver::addOutputs(BatchCore::Cut& batch, const Sourc
     return appended;
 }
 
-void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
-                       SourcePosition& position)
+void StageDriver::addDrainFrames(BatchCore::Cut& batch, Instant dueAt,
+                                 const SourcePosition& position)
+{
+    FS_CHECK(batch.frames.empty());
+    inFlight_.emplace_back();
+    batch = context_.batches.cutTime(rounds_.drain().waiting(), position);
+    for (BoxFrame& frame : batch.frames) {
+        FrameHeader& header = frame.frame.header;
+        header.dueAt = dueAt;
+        header.timers = timersFor(0, context_.options);
+        rounds_.drain().stamp(header);
+        frame.unsealed = emptyStageFrame();
+        frame.unsealed.setWatermark(header.eventTimeMs);
+        watermarks_.sent(header.shard, {header.n, 0, frame.unsealed.records().size(), dueAt});
+        rounds_.sent(header.shard, header.n);
+    }
+}
+
+void StageDriver::addFrames(BatchCore::Cut& batch, Instant dueAt, const Input& input,
+                            const SourcePosition& position)
 {
     track(batch.frames, dueAt, position);
     inFlight_.push_back(addOutputs(batch, position));
@@ -424,6 +454,16 @@ void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
         rounds_.stamp(header, isLast ? closing.stages : 0);
     }
     rounds_.close();
+    rounds_.drain().noteBatch();
+}
+
+void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
+                       SourcePosition& position)
+{
+    if (rounds_.drain().isActive())
+        addDrainFrames(batch, dueAt, position);
+    else
+        addFrames(batch, dueAt, input, position);
     position.stageProgress = encodeProgress(progress_);
     if (shuffles_) shuffles_->closeBatch();
     nextBatch_.noteBatch(context_.env.strand.now());
@@ -444,7 +484,9 @@ void StageDriver::onDurable()
 
 void StageDriver::closeTick(EdgeReport& report)
 {
-    watermarks_.probeSilent([this](ShardId shard) { return context_.backlog.settledN(shard); });
+    const auto confirmedN = [this](ShardId shard) { return context_.backlog.settledN(shard); };
+    watermarks_.probeSilent(confirmedN);
+    if (rounds_.drain().isActive()) rounds_.drain().probeSilent(confirmedN);
     rounds_.commits().repeat(rounds_.pending());
     sendToSink(rounds_.commits(), context_.env.network);
     report.stages = progress_.stages;

@@ -56,7 +56,9 @@ void WatermarkCore::assign(const RouteTable& routes, const ProgressByShard& prog
 
 void WatermarkCore::sent(ShardId id, SentFrame frame)
 {
-    Shard& shard = shards_.at(id);
+    const auto found = shards_.find(id);
+    if (found == shards_.end()) return;  // a BoundaryDrain precedes its assignment
+    Shard& shard = found->second;
     FS_CHECK(frame.n == shard.sent + 1);
     frame.beforeMs = watermarkMs(shard.stage);
     shard.frames.push_back(frame);

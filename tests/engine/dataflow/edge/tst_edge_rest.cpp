@@ -42,11 +42,12 @@ private:
 };
 
 struct IdlePartition {
-    explicit IdlePartition(Topic initial = {}) : topic(std::move(initial))
+    explicit IdlePartition(Topic initial = {}, std::uint32_t partitions = 2)
+        : topic(std::move(initial))
     {
         rig.options.schema.source = "kafka:broker:9092/topic";
         rig.options.finishAtEnd = false;
-        rig.options.partition = {0, 2};
+        if (partitions > 0) rig.options.partition = {0, partitions};
         rig.options.doors = std::make_shared<SourceDoors>();
         rig.options.doors->openBroker = [this](const SourceRequest&) {
             return std::unique_ptr<Source>(std::make_unique<QuietSource>(topic));
@@ -83,6 +84,18 @@ private Q_SLOTS:
         QVERIFY(IdlePartition({.hasBacklog = true}).readsIn(2s) >= 35);
     }
 
+    void singleProcess_readsOnceForEachNotice()
+    {
+        IdlePartition process({}, 0);
+        process.rig.run(1ms);
+
+        for (int i = 0; i < 3; ++i) {
+            process.topic.notice();
+            QCOMPARE(process.readsIn(1ms), 1);
+        }
+        QVERIFY(process.readsIn(1s) <= 11);
+    }
+
     void notice_causesAReadAtOnceAndFrequentPolls()
     {
         IdlePartition partition;
@@ -90,7 +103,7 @@ private Q_SLOTS:
         partition.topic.notice();
 
         QCOMPARE(partition.readsIn(1ms), 1);
-        QVERIFY(partition.readsIn(ArrivalNotifier::kNoticeEvery) >= 17);
+        QVERIFY(partition.readsIn(1s) >= 17);
     }
 };
 

@@ -206,6 +206,38 @@ private Q_SLOTS:
         QCOMPARE(deltasBeforeTheNextFull(1000, 1), FrameNo{kChainDeltas});
     }
 
+    void uploadedState_getsOnlyEmptyDeltasOnOneBase()
+    {
+        ShardCore core = liveCore();
+        core.applied(1);
+        checkpoint(core, kBegin + 1s, 1);
+        for (std::uint64_t id = 2; id < 300; ++id) {
+            if (id % 3 == 0) core.applied(core.appliedN() + 1);
+            const Instant now = kBegin + id * 2h;
+            const auto due = core.due(now, true);
+            QVERIFY(due && due->kind == CheckpointKind::kDelta && due->base == CheckpointId{1});
+            core.started(now, due->kind, due->isEmpty);
+            core.committed(CheckpointId{id}, 1);
+        }
+        core.applied(core.appliedN() + 1);
+        QCOMPARE(core.due(kBegin + 1000h)->base, CheckpointId{299});
+        core.rebase(kBegin + 1000h);
+        QCOMPARE(core.due(kBegin + 1001h, true)->kind, CheckpointKind::kFull);
+    }
+
+    void longInterval_thatFollowsTheLoad_keepsItsElapsedShare()
+    {
+        ShardCore core = liveCore(100s);
+        core.applied(1);
+        checkpoint(core, Instant{} + 100s, 1);
+        core.applied(2);
+        core.setInterval(60s, Instant{} + 150s);
+        QVERIFY(!core.due(Instant{} + 179s));
+        QVERIFY(core.due(Instant{} + 180s));
+        core.setInterval(20s, Instant{} + 151s);
+        QVERIFY(core.due(Instant{} + 151s));
+    }
+
     void delta_isBuiltOnTheNewestListedOne()
     {
         ShardCore core = liveCore();

@@ -156,6 +156,21 @@ private Q_SLOTS:
         QCOMPARE(ids(core.chain(kShard)), (Ids{4}));
     }
 
+    void prune_dropsTheReplacedDeltasOfAnUnchangedShard()
+    {
+        ManifestCore core;
+        QVERIFY(core.add(full(1, 10)));
+        for (std::uint64_t id = 2; id <= 5; ++id)
+            QVERIFY(core.add(delta(id, 10 * id, 1)));
+        verified(core, {1, 2, 3, 4, 5});
+        QCOMPARE(ids(core.prune()), (Ids{2, 3}));
+        QCOMPARE(core.truncatable(kShard), FrameNo{40});
+        QVERIFY(core.add(delta(6, 60, 5)) && core.add(delta(7, 70, 6)));
+        verified(core, {6, 7});
+        QCOMPARE(ids(core.prune()), (Ids{4}));
+        QCOMPARE(ids(core.chain(kShard)), (Ids{1, 5, 6, 7}));
+    }
+
     void prune_ofADeltaBuiltOnAnOldOne_keepsThat()
     {
         ManifestCore core;
