@@ -23,10 +23,12 @@
 #include "engine/forecast/predict/capacity/capacity_training.h"
 #include "engine/forecast/predict/predictor_service.h"
 #include "engine/forecast/predict/torch_forecaster.h"
+#include "engine/forecast/predict/training/tick_recording.h"
 
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
+#include <filesystem>
 #include <future>
 #include <memory>
 #include <utility>
@@ -63,11 +65,41 @@ struct PredictorFlags {
     std::string capacityModel;
     std::vector<std::string> keys;
     bool supervised = false;
+    std::string recording;
+};
+
+// The predictor keeps answering if the file cannot be written.
+class RecordingFile {
+public:
+    Status open(const std::string& path)
+    {
+        if (path.empty()) return {};
+        if (std::error_code unknown; std::filesystem::exists(path, unknown))
+            return Error{Errc::kInvalid, "--record " + path + ": the file exists: choose another"};
+        return file_.emplace("recording", path, "--record").write("");
+    }
+    std::unique_ptr<ForecastModel> attach(std::unique_ptr<ForecastModel> model)
+    {
+        if (!file_) return model;
+        return recordTicks(std::move(model), [this](BytesView lines) {
+            if (!status_.ok()) return;
+            status_ = file_->write(lines);
+            if (!status_.ok()) say(status_.error().message);
+        });
+    }
+    Status finish() { return file_ && status_.ok() ? file_->finish() : status_; }
+
+private:
+    std::optional<WholeFile> file_;
+    Status status_;
 };
 
 int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, SideThread& side,
                    SideThread& advisor)
 {
+    RecordingFile recording;
+    if (const Status open = recording.open(flags.recording); !open.ok())
+        return reportError(open.error());
     PosixDisk disk;
     const TorchForecaster::Options model{flags.model, predictorModulePaths(),
                                          [&side](std::function<void()> work, Nanos patience) {
@@ -92,7 +124,7 @@ int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, Si
         PredictorService::Options options;
         options.advice = capacityAdvice(disk, advisor, flags.capacityModel, model.keys);
         service = std::make_unique<PredictorService>(
-            env, std::make_unique<TorchForecaster>(disk, model), options);
+            env, recording.attach(std::make_unique<TorchForecaster>(disk, model)), options);
         started = service->start();
     });
     const Status listening = network.listen(flags.listen, "predictor");
@@ -105,6 +137,7 @@ int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, Si
     strand.stop();
     service.reset();
     if (!listening.ok()) return reportError(listening.error());
+    if (started.ok()) started = recording.finish();
     return started.ok() ? 0 : reportError(started.error());
 }
 
@@ -135,6 +168,8 @@ Status mayWrite(const TrainOptions& options, const ArrivalSources& sources)
         FS_TRY_STATUS(refuseTheSource(uri, options.out, "out"));
     for (const std::string& trace : options.traces)
         FS_TRY_STATUS(refuseTheSource("csv:" + trace, options.out, "out"));
+    for (const std::string& recording : options.recordings)
+        FS_TRY_STATUS(refuseTheSource("csv:" + recording, options.out, "out"));
     return WholeFile("out", options.out).write("");
 }
 
@@ -188,6 +223,8 @@ void addTrain(CLI::App& predict, int& exitCode)
     addOption(*command, "--trace FILE", options->traces,
               "CSV files of load series, in addition to generated streams");
     addOption(*command, "--column NAME", options->column, "column of the traces (the last one)");
+    addOption(*command, "--recording FILE", options->recordings,
+              "also train on these files from `foreshard predictor --record`");
     const auto sources = std::make_shared<ArrivalSources>();
     addOption(*command, "--source csv:FILE|jsonl:FILE|lines:FILE", sources->uris,
               "also train on the arrival rates of these recorded streams");
@@ -199,7 +236,7 @@ void addTrain(CLI::App& predict, int& exitCode)
     command->add_option("--epochs", options->epochs, "passes over the data");
     CLI::Option* capacity = command->add_flag("--capacity", flags->isCapacity,
                                               "train the long-horizon model, on the traces alone");
-    capacity->excludes("--source");
+    capacity->excludes("--source", "--recording");
     addOption(*command, "--step DURATION", flags->step,
               "time between the rows of traces without times")
         ->needs(capacity);
@@ -332,6 +369,8 @@ void addPredictCommands(CLI::App& app, int& exitCode)
     addOption(*command, "--capacity-model linear|FILE", flags->capacityModel,
               "long-horizon model (the bundled one)");
     addOption(*command, "--model-key FILE", flags->keys, "see `foreshard run --help`");
+    addOption(*command, "--record FILE", flags->recording,
+              "save the shards' loads for `predict train`; the file appears at the stop");
     command->add_flag("--supervised", flags->supervised,
                       "internal: a machine starts the predictor of its cluster");
     command->callback([flags, &exitCode] {

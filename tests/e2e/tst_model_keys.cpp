@@ -71,7 +71,7 @@ void ModelKeysTest::signedModel_isNamedWithItsSigner()
                  + at(u"alice/signing.pub"_s).toUtf8() + "\"]\n");
     config.close();
     RunningProgram program(engine({u"--model"_s, model_, u"--config"_s, config.fileName()}));
-    QVERIFY(program.waitForError("ready model=shard_predictor 2, signed by alice & sons", 60'000));
+    QVERIFY(program.waitForError("ready model=shard_predictor 3, signed by alice & sons", 60'000));
     program.terminate();
     QVERIFY(program.waitForEnd(20'000));
     QCOMPARE(program.outcome().exitCode, 0);

@@ -7,6 +7,7 @@
 #include "engine/connectors/format/source_uri.h"
 #include "engine/common/model/operator_spec.h"
 #include "engine/forecast/predict/model_manifest.h"
+#include "engine/forecast/predict/training/tick_recording.h"
 #include "engine/connectors/repository/aws_provider.h"
 #include "engine/query/operator/pattern_matcher.h"
 #include "tests/engine/connectors/source/same_records.h"
@@ -311,6 +312,21 @@ std::vector<Bytes> luaPatternSeeds()
     return {"%s*(.-)%s*$\n a  b ", "%f[%w]([^%sa-c]+)()%b()x?%1\nfg(())fg"};
 }
 
+void runRecording(BytesView input)
+{
+    const auto shards = readRecording("ticks.csv", input);
+    if (!shards.ok()) return;
+    for (const std::vector<ShardTick>& ticks : *shards)
+        FS_CHECK(ticks.front().shard == ticks.back().shard && ticks.back().actual >= 0);
+}
+
+std::vector<Bytes> recordingSeeds()
+{
+    Bytes header;
+    recordTicks(nullptr, [&header](BytesView line) { header = line; });
+    return {header + "1,2,3,2,0,0,0,3,0,0,0,9,0,5,6,7,8\n2,0,0,0,0,0,0,0,0,0,0,0,0,0,6,7,8\n"};
+}
+
 }  // namespace
 
 std::vector<FuzzTarget> textTargets()
@@ -326,6 +342,7 @@ std::vector<FuzzTarget> textTargets()
         {"lua-pattern", runLuaPattern, luaPatternSeeds},
         {"invitation", runInvitation, invitationSeeds},
         {"model-manifest", runModelManifest, modelManifestSeeds},
+        {"recording", runRecording, recordingSeeds},
     };
 }
 

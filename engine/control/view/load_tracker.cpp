@@ -84,6 +84,7 @@ void LoadTracker::measure(Shard& shard, const NodeShardReport& entry)
         shard.measured.add(records, nanos);
         measured_.add(records, nanos);
     }
+    shard.fanOut.note(entry.stage);
     shard.epoch = entry.epoch;
     shard.applied = entry.applied;
     shard.busyNanos = entry.busyNanos;
@@ -93,6 +94,7 @@ void LoadTracker::measure(Shard& shard, const NodeShardReport& entry)
 void LoadTracker::fillIn(ShardTick& tick, const EdgeShardReport& report, NodeId nodeId)
 {
     Shard& shard = shards_[tick.shard];
+    shard.fanOut.classify(tick);
     if (report.lastN > shard.lastN) {
         const double perFrame = tick.records / static_cast<double>(report.lastN - shard.lastN);
         shard.recordsPerFrame = 0.8 * shard.recordsPerFrame + 0.2 * perFrame;

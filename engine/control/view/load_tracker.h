@@ -5,6 +5,7 @@
 // says so. Pure: time arrives with each call.
 #include "engine/common/base/time.h"
 #include "engine/control/view/closing_forecast.h"
+#include "engine/control/view/fan_out_meter.h"
 #include "engine/control/view/interval_planner.h"
 #include "engine/control/view/node_speeds.h"
 #include "engine/common/model/message.h"
@@ -138,6 +139,7 @@ private:
         std::vector<Work> second;                  // the ticks of the last second
         double usual = 0;                          // load of the last seconds, the older ones less
         double usualClosing = 0;                   // likewise
+        FanOutMeter fanOut;
     };
     void measure(Shard& shard, const NodeShardReport& entry);
     void fillIn(ShardTick& tick, const EdgeShardReport& report, NodeId node);

@@ -6,6 +6,7 @@
 #include "engine/forecast/predict/predictor_module.h"
 #include "engine/forecast/predict/torch_forecaster.h"
 #include "engine/forecast/predict/training/eval.h"
+#include "engine/forecast/predict/training/tick_recording.h"
 #include "engine/forecast/predict/training/training_set.h"
 
 #include <algorithm>
@@ -76,8 +77,16 @@ Result<ColumnValues> readTrace(Disk& disk, const std::string& path, const std::s
 Result<TrainingSet> trainingSet(Disk& disk, const TrainOptions& options, std::string& trainedOn)
 {
     TrainingSetBuilder builder;
-    addSynthetic({.seed = options.seed}, builder);
     trainedOn = "synthetic keyed streams and series, seed " + std::to_string(options.seed);
+    for (const std::string& path : options.recordings) {
+        const Result<Bytes> text = disk.readWhole(path);
+        if (!text.ok()) return text.error().during("read the recording");
+        FS_TRY(const auto shards, readRecording(path, *text));
+        for (const std::vector<ShardTick>& history : shards)
+            builder.add(history, ForecastTarget::kMean, 1);
+        trainedOn += "; " + fileNameOf(path) + " (" + std::to_string(shards.size()) + " shards)";
+    }
+    addSynthetic({.seed = options.seed}, builder);
     for (const TickStream& stream : options.streams)
         builder.add(stream);
     if (!options.streams.empty())

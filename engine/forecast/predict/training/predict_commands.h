@@ -28,8 +28,9 @@ struct TrainOptions {
     std::string out;                  // the model file; its manifest gets the ending .json
     std::vector<std::string> modulePaths;
     std::vector<TrainingSeries> arrivals;  // of recorded streams; used like the traces
+    std::vector<std::string> recordings;   // files; see tick_recording.h
     std::string name = "shard_predictor";
-    std::uint32_t version = 2;
+    std::uint32_t version = 3;
     std::uint64_t seed = 1;
     int epochs = 30;
     WallMillis wallMs = 0;                        // written into the manifest as the day of making

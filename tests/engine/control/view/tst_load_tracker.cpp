@@ -77,6 +77,23 @@ class LoadTrackerTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void rowsThatFanOut_reachThePredictorInTheLastClass()
+    {
+        const auto classesAt = [](std::uint64_t fanOut) {
+            LoadTracker tracker({});
+            NodeReport node;
+            node.shards.emplace_back().stage = {100, 100 * fanOut};
+            tracker.onNodeReport(node);
+            EdgeReport edge;
+            edge.shards.emplace_back().tick = {.shard = {}, .records = 100, .types = {80, 20}};
+            const ShardTick tick =
+                tracker.onEdgeReport(edge, {{ShardId{}, NodeId{}}}, {}).shards.at(0);
+            return std::vector(std::begin(tick.types), std::end(tick.types));
+        };
+        QCOMPARE(classesAt(2), (std::vector{80U, 20U, 0U, 0U}));
+        QCOMPARE(classesAt(8), (std::vector{20U, 5U, 0U, 75U}));
+    }
+
     void windowsThatWillClose_areInTheForecast_andInWhatPlansGoBy()
     {
         LoadTracker tracker({1, 1, 0});

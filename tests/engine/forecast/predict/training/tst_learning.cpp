@@ -94,7 +94,7 @@ private Q_SLOTS:
             QSKIP("the predictor module was not built (FORESHARD_WITH_TORCH is off)");
         Learner learner(1000);
         QVERIFY(learner.forecaster.load().ok());
-        QCOMPARE(learner.forecaster.title(), std::string("shard_predictor 2"));
+        QCOMPARE(learner.forecaster.title(), std::string("shard_predictor 3"));
         std::set<std::string> titles;
         for (int t = 0; t < 2300; ++t) {
             const auto loads = learner.forecast(learner.generator.next());
@@ -104,7 +104,7 @@ private Q_SLOTS:
         }
         QVERIFY(learner.lessons >= 1);
         for (const std::string& title : titles)
-            QVERIFY(title.starts_with("shard_predictor 2"));
+            QVERIFY(title.starts_with("shard_predictor 3"));
         // A lesson that fails leaves the name as it was.
         QVERIFY(std::ranges::any_of(
             titles, [](const std::string& title) { return title.ends_with("retrained once"); }));
@@ -126,14 +126,14 @@ private Q_SLOTS:
                 if (t >= kChange) tick.actual = t % 40 < 3 ? 900'000 : 10'000;
             QVERIFY(learner.forecast(ticks).ok());
             if (learner.lessons == 0)
-                QCOMPARE(forecaster.title(), std::string("shard_predictor 2"));
+                QCOMPARE(forecaster.title(), std::string("shard_predictor 3"));
             if (learner.lessons == 0 || began > 0) continue;
             began = t;
             QVERIFY(
                 forecaster.title().ends_with("retraining from scratch: the loads have changed"));
         }
         QVERIFY2(began > kChange && began < kChange + 1000, qPrintable(QString::number(began)));
-        QCOMPARE(forecaster.title(), std::string("shard_predictor 2, retrained once"));
+        QCOMPARE(forecaster.title(), std::string("shard_predictor 3, retrained once"));
     }
 
     void simpleExperts_onAKeyedStream_beatTheNewestTick()

@@ -63,7 +63,7 @@ void PredictorModuleTest::shippedModel_isVerifiedAndForecastsSixtyFourShards()
     TorchForecaster forecaster(disk_, {.modelPath = kModel, .modulePaths = {kModule}});
     const Status loaded = forecaster.load();
     QVERIFY2(loaded.ok(), loaded.ok() ? "" : loaded.error().message.c_str());
-    QCOMPARE(forecaster.title(), std::string("shard_predictor 2"));
+    QCOMPARE(forecaster.title(), std::string("shard_predictor 3"));
 
     TickGenerator generator({.seed = 11, .shards = 64, .nodes = 8});
     FeatureBuilder features;
