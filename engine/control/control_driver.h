@@ -45,11 +45,9 @@ public:
     // Empty before start() has opened the log.
     ClusterSnapshot snapshot();
     EngineState state() const { return state_; }
-    // The latencies that the node has measured; see LatencyHistogram.
-    std::vector<std::uint64_t> latencyOf(NodeId node) const
-    {
-        return core_->view().nodes.of(node).report.latencyBuckets;
-    }
+    // REQUIRES, for both: start() has opened the log.
+    const NodeReport& reportOf(NodeId node) const { return core_->view().nodes.of(node).report; }
+    const LoadTracker& loads() const { return core_->loads(); }
     // Reports an event that happened outside of control, now unless `wallMs` says when.
     void note(EventSeverity severity, EventCode code, const std::string& text,
               std::optional<WallMillis> wallMs = {});

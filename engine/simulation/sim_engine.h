@@ -96,7 +96,8 @@ public:
     std::vector<std::uint64_t> latencyOf(NodeId node) const
     {
         ControlDriver* control = parts_->control();
-        return control == nullptr ? std::vector<std::uint64_t>{} : control->latencyOf(node);
+        return control == nullptr ? std::vector<std::uint64_t>{}
+                                  : control->reportOf(node).latencyBuckets;
     }
     EdgeDriver::MemoryUse edgeMemory() const
     {

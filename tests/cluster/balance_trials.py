@@ -32,7 +32,7 @@ CAUGHT_UP_SECONDS, BEHIND_SECONDS = 1, 5
 class Balance(PartitionedTest):
     POLL_SECONDS_MAX = 0.5
 
-    def begin(self, **settings):
+    def begin(self, is_announced=False, **settings):
         self.orders, self.sent, self.length = NatsOrders(self), [], SHORT_REVIEW
         self.rate, self.peak_lag, hosts = asked("RATE", 400), 0, self.hosts(3)
         groups = [CpuGroup(self, host.name) for host in hosts]
@@ -47,7 +47,7 @@ class Balance(PartitionedTest):
         self.sender.start()
         self.addCleanup(self.stop_input)
         time.sleep(25)
-        self.raise_cost()
+        self.raise_cost(is_announced)
 
     def send(self):
         chance, due = random.Random(1), time.monotonic()
@@ -64,7 +64,7 @@ class Balance(PartitionedTest):
         self.rate = 0
         self.sender.join()
 
-    def raise_cost(self):
+    def raise_cost(self, is_announced):
         """The rate stays, and the function alone needs more than the busy machine has."""
         loads = []
         for _ in range(4):
@@ -72,7 +72,11 @@ class Balance(PartitionedTest):
                              if one["stage"] == 1 and one["id"] < 1_000_000))
             time.sleep(1)
         self.report("short reviews")
-        self.length = round(SHORT_REVIEW * asked("DEMAND", 1.15) * len(loads) / sum(loads))
+        factor = asked("DEMAND", 1.15) * len(loads) / sum(loads)
+        if is_announced:
+            self.leader().ctl("expect", f"{factor:.1f}x", "--in", "20s", "--for", "10m")
+            time.sleep(20)
+        self.length = round(SHORT_REVIEW * factor)
         self.peak_lag = 0
         tell(f"the reviews grow from {SHORT_REVIEW} to {self.length} characters")
 
@@ -116,6 +120,11 @@ class Balance(PartitionedTest):
         self.begin(balance="auto")
         self.await_relief()
         tell(self.leader().ctl("plans").stdout.strip())
+
+    def test_an_announced_peak(self):
+        self.begin(is_announced=True, balance="auto")
+        self.await_relief()
+        self.assertLess(self.peak_lag, BEHIND_SECONDS)
 
 
 if __name__ == "__main__":

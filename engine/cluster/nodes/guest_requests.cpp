@@ -165,7 +165,11 @@ GuestRequests::Usage GuestRequests::usageOf(const ClusterSnapshot& status)
 
 void GuestRequests::observe(const ClusterSnapshot& status)
 {
-    onControl([this, usage = usageOf(status)](ControlDriver&) {
+    onControl([this, usage = usageOf(status)](ControlDriver& control) {
+        double outlook = 0;
+        for (const auto& [id, shard] : engine_.log->state().assignment.shards)
+            if (control.state() == EngineState::kRunning) outlook += control.loads().of(id).outlook;
+        outlook_ = clampPpm(outlook);
         act(usage, std::exchange(observedVersion_, row_.version));
     });
 }
@@ -233,7 +237,7 @@ void GuestRequests::report(const Usage& usage, LogIndex version) const
     made.inUse.assign(usage.inUse.begin(), usage.inUse.end());
     for (const auto& [index, plan] : assignment.open)
         addTargets(plan.left, made.inUse);
-    made.operatorLoad = usage.operatorLoad;
+    made.operatorLoad = std::max(usage.operatorLoad, outlook_);
     made.saturated = usage.saturated;
     GuestWishes& wishes = made.wishes;
     wishes.standby = wantsStandby(assignment, engine_.standby);
@@ -242,7 +246,7 @@ void GuestRequests::report(const Usage& usage, LogIndex version) const
         wishes.any = wishes.any || one.wishes.any;
         wishes.standby = wishes.standby || one.wishes.standby;
     }
-    const bool isBusy = usage.saturated || usage.operatorLoad > GuestCore::kCalm;
+    const bool isBusy = usage.saturated || made.operatorLoad > GuestCore::kCalm;
     if (!row_.guests.empty() || !isMet(wishes, {}) || isBusy)
         seat_.services.send({}, kGuestService, encodePartitionMessage({std::move(made)}));
 }

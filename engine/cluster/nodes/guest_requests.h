@@ -56,6 +56,7 @@ private:
     // The row's version at the previous observation: the next status is newer than that row.
     LogIndex observedVersion_ = 0;
     std::vector<Held> held_;
+    Ppm outlook_ = 0;  // of all shards
     bool looks_ = false;
     Lifetime lifetime_;
 };

@@ -550,7 +550,9 @@ std::vector<std::uint64_t> EngineHost::latencyOf(NodeId node)
 {
     std::vector<std::uint64_t> counts;
     parts_->controlSeats()->call(
-        runOn, [&](const ControlDriver& control) { counts = control.latencyOf(node); });
+        runOn, [&](const ControlDriver& control) {
+            counts = control.reportOf(node).latencyBuckets;
+        });
     return counts;
 }
 

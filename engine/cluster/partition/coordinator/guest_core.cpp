@@ -9,6 +9,8 @@ using Fitness = PartitionPlacement::Fitness;
 
 constexpr Nanos kReportLasts = 3s;
 constexpr Nanos kCalmLagMax = 3s;
+// Beyond the capacity of its nodes, each second of waiting adds to a partition's lag.
+constexpr Nanos kExcessLasts = 500ms;
 constexpr double kNodeSizeMin = 0.05;
 
 std::ptrdiff_t workingNodes(const PartitionAssignment& row)
@@ -170,7 +172,9 @@ void GuestCore::lend(PartitionTable& draft, PartitionAssignment& row, std::vecto
         known.advised = known.advised && load > kCalm;
         return;
     }
-    if (view_.now() - known.notOverloadedAt < kOverloadLasts) return;
+    // A backlog says little about the load that follows it.
+    const bool exceeds = !report.saturated && load > kOneNode * workingNodes(row);
+    if (view_.now() - known.notOverloadedAt < (exceeds ? kExcessLasts : kOverloadLasts)) return;
     const PartitionPlacement placement(view_, draft);
     // Each processor is lent to one partition at a time, so that their planners cannot compete.
     const double busiest = placement.loadOf(row.owner) / 2;
@@ -180,7 +184,8 @@ void GuestCore::lend(PartitionTable& draft, PartitionAssignment& row, std::vecto
         });
     if (machine.empty()) return;
     // The load of input that waits in the broker is unknown.
-    const std::string need = "the operators of " + partitionName(row.partition) + " are overloaded"
+    const std::string need = "the operators of " + partitionName(row.partition)
+                             + (report.saturated ? " are" : " are or will be") + " overloaded"
                              + (load > kOverloaded ? " at " + loadText(load) + " of a node" : "");
     if (lendingMode(view_, draft) == BalanceMode::kAuto) {
         const double perNode = load / static_cast<double>(kOneNode * workingNodes(row));
