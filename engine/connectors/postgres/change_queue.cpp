@@ -30,6 +30,12 @@ ChangeQueue::Notes ChangeQueue::takeNotes()
     return std::exchange(notes_, {});
 }
 
+void ChangeQueue::announceArrivals(std::function<void()> notice)
+{
+    const std::lock_guard lock(mutex_);
+    notice_ = std::move(notice);
+}
+
 void ChangeQueue::setDurable(Progress progress)
 {
     const std::lock_guard lock(mutex_);
@@ -48,6 +54,7 @@ void ChangeQueue::push(EventChunk chunk)
 {
     const std::lock_guard lock(mutex_);
     bytes_ += chunks_.emplace_back(std::move(chunk)).bytes;
+    if (notice_ && !isClosed_ && chunks_.size() == 1) notice_();
 }
 
 bool ChangeQueue::isFull() const

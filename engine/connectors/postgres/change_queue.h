@@ -7,6 +7,7 @@
 
 #include <condition_variable>
 #include <deque>
+#include <functional>
 #include <mutex>
 #include <optional>
 
@@ -27,6 +28,8 @@ public:
     Taken take(std::size_t bytesMax);
     // Includes the farewell once the queue is closed.
     Notes takeNotes();
+    // As ArrivalNotifier::announceArrivals(), until close().
+    void announceArrivals(std::function<void()> notice);
     void setDurable(Progress progress);
     // False: the reader has not left in time.
     bool close(Nanos patience);
@@ -56,6 +59,7 @@ private:
     SourceSight sight_;
     std::optional<Status> outcome_;
     std::optional<Progress> durable_;
+    std::function<void()> notice_;
     Notes notes_;
     std::string farewell_;
     bool hasNews_ = false;

@@ -4,6 +4,7 @@
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/format/table_fields.h"
 #include "engine/connectors/postgres/change_reader.h"
+#include "engine/connectors/source/arrival_notifier.h"
 #include "engine/connectors/source/pacer.h"
 #include "engine/connectors/source/row_origins.h"
 #include "engine/connectors/source/source_cursors.h"
@@ -39,6 +40,10 @@ public:
 
     const StreamPosition& start() const { return setup_.position; }
     const ChangeQueue::Taken& taken() const { return taken_; }
+    void announceArrivals(std::function<void()> notice)
+    {
+        queue_->announceArrivals(std::move(notice));
+    }
     void setDurable(const StreamPosition& at) { queue_->setDurable({at.lsn, at.changes}); }
 
     // Returns the table's index.
@@ -86,7 +91,7 @@ private:
     std::thread thread_;
 };
 
-class PostgresSource final : public Source, public StreamMember {
+class PostgresSource final : public Source, public StreamMember, public ArrivalNotifier {
 public:
     PostgresSource(TableAddress address, const SourceRequest& request,
                    std::unique_ptr<RecordFormat> format)
@@ -107,6 +112,11 @@ public:
     Result<bool> join(Source& first) override;
     Result<Batch> read(std::size_t bytesMax, Instant now) override;
     void durable(const SourcePosition& position) override;
+    bool announceArrivals(std::function<void()> notice) override
+    {
+        stream_->announceArrivals(std::move(notice));
+        return true;
+    }
     std::string describe() const override { return address_.publicName(); }
     std::uint64_t openRowLine() const override { return 0; }
     bool replayable() const override { return true; }

@@ -10,11 +10,12 @@ namespace foreshard {
 namespace {
 
 // Typical seconds on a machine that also runs another partition.
-constexpr double kPerLoggedFrame = 20e-6;
-constexpr double kPerLoggedByte = 25e-9;
-constexpr double kPerSourceRecord = 15e-6;
+constexpr double kPerLoggedFrame = 8e-6;
+constexpr double kPerLoggedByte = 9e-9;
+constexpr double kPerSourceRecord = 5.5e-6;
 constexpr double kPerLoadedCheckpoint = 1e-3;
-constexpr double kPerLoadedByte = 1e-3 / kFetchedBytesPerMs;
+// Beyond the replay, with which loading overlaps.
+constexpr double kPerLoadedByte = 12e-9;
 // The upload, synced copy, verification, deletion and log entries of even an empty checkpoint.
 constexpr double kPerStoredCheckpoint = 3e-3;
 
@@ -134,9 +135,14 @@ void FailoverModel::noteRecovered(const ControlView& view, const Recovered& reco
     if (loaded_.shards == SIZE_MAX) return;
     loaded_.expected += loadSecondsOf(view.checkpoints.chain(recovered.shard));
     // The shards load at the same time.
-    loaded_.measured = std::max(loaded_.measured, static_cast<double>(recovered.loadMicros) / 1e6);
+    loaded_.measured = std::max(
+        loaded_.measured, static_cast<double>(recovered.loadMicros + recovered.replayMicros) / 1e6);
     if (++loaded_.shards < view.assignment.shards.size()) return;
     loaded_.shards = SIZE_MAX;
+    // The replay is estimated separately.
+    for (const auto& [id, owner] : view.assignment.shards)
+        if (const NodeShardReport* const report = view.nodes.reported(owner))
+            loaded_.measured -= static_cast<double>(report->busyNanos) / 1e9;
     learn();
 }
 

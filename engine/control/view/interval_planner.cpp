@@ -60,8 +60,9 @@ double IntervalPlanner::lastingBacklog(NodeId node, Instant now, double seconds)
 Nanos IntervalPlanner::longestInterval(const IntervalPolicySetting& policy) const
 {
     Nanos limit = kPromiseIntervalMax;
-    while (isTargetPolicy(policy) && 3 * limit <= plannedFor_ && limit < longest_)
-        limit += limit / 2;
+    for (Nanos from = 3 * limit; isTargetPolicy(policy) && from <= plannedFor_ && limit < longest_;
+         from *= 2)
+        limit = 4 * from;
     return std::min(limit, longest_);
 }
 

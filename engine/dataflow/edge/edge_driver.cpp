@@ -97,10 +97,8 @@ Status EdgeDriver::start()
 Status EdgeDriver::openIntake()
 {
     if (!sourceOfKind(options_.schema, SourceKind::kPushed)) return {};
-    intake_ = std::make_unique<Intake>(env_, [this](Strand::Task task) {
-        ingest_->betweenReads(std::move(task));
-        ingest_->noteInput();
-    });
+    intake_ = std::make_unique<Intake>(
+        env_, [this](Strand::Task task) { ingest_->betweenReads(std::move(task), true); });
     if (replica_) intake_->onLoss([this](const std::string& text) { options_.replica->say(text); });
     return intake_->open();
 }

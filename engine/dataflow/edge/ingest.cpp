@@ -60,6 +60,19 @@ std::uint64_t blockBytesOf(const Routing& routing, const EdgeOptions& options)
     return options.batchBytes * (routing.stages == nullptr ? 3 : 1) + shards * kFrameOverheadBytes;
 }
 
+Nanos gatherTime(const RouteTable& routes, const EdgeOptions& options, bool hasStages)
+{
+    if (routes.shards.size() >= kManyShards) return kGatherForMany;
+    if (options.partition.isPartitioned()) return kGatherInPartition;
+    return hasStages ? kGatherForStages : kGather;
+}
+
+bool mayAwaitNotice(const BlockPipeline::ReadNews& news, const SourceReader& reader)
+{
+    return news.records == 0 && !news.hasBacklog && news.heldFor.empty()
+           && reader.announcesArrivals();
+}
+
 // An edge polls less often the longer its source has been quiet, and a partition from the start.
 Nanos pollPause(Nanos usual, Nanos quiet, const EdgeOptions& options)
 {
@@ -131,7 +144,7 @@ Status Ingest::open(PushQueue* pushed)
                                       position_));
     const sql::Plan* const plan = stages_ ? &stages_->cutter().plan() : nullptr;
     pipeline_.reader().requestNotices(
-        [&strand = env_.strand, task = lifetime_.guard([this] { noteInput(); })] {
+        [&strand = env_.strand, task = lifetime_.guard([this] { reading_.timer->noteInput(); })] {
             strand.post(task);
         });
     FS_TRY_STATUS(pipeline_.open(boxes_, pushed, timeRulesOf(options_, plan)));
@@ -169,10 +182,7 @@ Status Ingest::assign(const RouteTable& routes)
         time_.assign(routes);
     routed_ = true;
     spaceAsked_ = {};  // the last answer may be old
-    reading_.gather = routes.shards.size() >= kManyShards  ? kGatherForMany
-                      : options_.partition.isPartitioned() ? kGatherInPartition
-                      : stages_                            ? kGatherForStages
-                                                           : kGather;
+    reading_.gather = gatherTime(routes, options_, stages_ != nullptr);
     if (!readScheduled_) readSoon(Nanos{0});
     return {};
 }
@@ -293,9 +303,7 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
                                             : Nanos{0};
     if (news.records > 0 || news.hasBacklog || pipeline_.blocks() > 0 || isOver())
         reading_.timer->noteWork();
-    const bool rests =
-        reading_.timer->defersRead(news.records == 0 && !news.hasBacklog && !reading_.holds
-                                   && pipeline_.reader().announcesArrivals());
+    const bool rests = reading_.timer->defersRead(mayAwaitNotice(news, pipeline_.reader()));
     if (!readScheduled_ && !news.last && !rests) readSoon(std::max(pause, least));
     appendBlocks();
 }

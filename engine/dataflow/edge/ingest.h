@@ -67,12 +67,10 @@ public:
     // At its end, no window is open either.
     bool finished() const;
     // See BlockPipeline.
-    void betweenReads(Strand::Task task) { pipeline_.betweenReads(std::move(task)); }
-    // A source has announced input.
-    void noteInput()
+    void betweenReads(Strand::Task task, bool mayAddInput = false)
     {
-        reading_.timer->noteInput();
-        if (reading_.timer->takeRead() && !readScheduled_) readSoon(Nanos{0});
+        pipeline_.betweenReads(std::move(task));
+        if (mayAddInput) reading_.timer->noteInput();
     }
     void heard(const Applied& applied) { time_.heard(applied); }
     // For SourcePause::inspect().

@@ -30,10 +30,13 @@ public:
         workAt_ = strand_.now();
         if (std::exchange(rests_, false)) post(0ns);
     }
+    // A waiting edge gets an immediate step.
     void noteInput()
     {
         hasInput_ = true;
-        noteWork();
+        workAt_ = strand_.now();
+        rests_ = false;
+        if (owesRead_) post(0ns);
     }
     // Call after each read. `mayWait`: the read was empty, and new input will be announced. True:
     // the next read follows a notice or a step.
@@ -44,7 +47,7 @@ public:
         rests_ = owesRead_ && period_ > 0ns && strand_.now() - workAt_ >= kRestAfter;
         return owesRead_;
     }
-    // Whether the running step or notice has to read.
+    // Whether the running step has to read.
     bool takeRead()
     {
         if (owesRead_) hasInput_ = false;

@@ -23,10 +23,12 @@ ShardCore::ShardCore(FrameNo restoredN, CheckpointId newest, Nanos interval, Ins
 void ShardCore::continueChain(const std::vector<CheckpointInfo>& chain)
 {
     needFull_ = false;
-    deltas_ = static_cast<std::uint32_t>(chain.size() - 1);
-    fullBytes_ = chain.front().bytes;
+    chain_.deltas = static_cast<std::uint32_t>(chain.size() - 1);
+    chain_.fullBytes = chain.front().bytes;
     for (std::size_t i = 1; i < chain.size(); ++i)
-        deltaBytes_ += chain[i].bytes;
+        chain_.deltaBytes += chain[i].bytes;
+    for (const CheckpointInfo& info : chain)
+        chain_.keys += info.keys;
 }
 
 ShardCore::Verdict ShardCore::judge(FrameNo n) const
@@ -72,8 +74,8 @@ std::optional<ShardCore::Due> ShardCore::due(Instant now, bool isUploaded) const
     Due due;
     due.reason = requested_.value_or(CheckpointReason::kInterval);
     // An empty delta replaces the previous one, so only new owners lengthen the chain.
-    if (isUploaded && !needFull_ && newest_.value != 0 && deltas_ < 2 * kChainDeltasOfLarge)
-        return Due{CheckpointKind::kDelta, emptyBase_.value_or(newest_), due.reason, true};
+    if (isUploaded && !needFull_ && newest_.value != 0 && chain_.deltas < 2 * kChainDeltasOfLarge)
+        return Due{CheckpointKind::kDelta, chain_.emptyBase.value_or(newest_), due.reason, true};
     const bool full = needFull_ || (idle && repeated_) || newest_.value == 0 || hasLongChain();
     due.kind = full ? CheckpointKind::kFull : CheckpointKind::kDelta;
     due.base = full ? CheckpointId{} : newest_;
@@ -105,13 +107,17 @@ void ShardCore::setInterval(Nanos interval, Instant now)
 
 bool ShardCore::hasLongChain() const
 {
-    // After long intervals, a few deltas can take much longer to load than the state itself.
-    if (interval_ > kPromiseIntervalMax && deltas_ > 1
-        && deltaBytes_ >= std::max(2 * fullBytes_, kLargeCheckpointBytes))
+    // After long intervals, a few deltas can take much longer to load than the state itself. A
+    // recovery target shortens the interval as loading takes longer, and the chain follows.
+    constexpr double kSecondsPerOutdatedCopy = 75;
+    const double copiesMax =
+        1 + std::clamp(toSeconds(interval_) / kSecondsPerOutdatedCopy, 0.3, 2.0);
+    if (interval_ > kPromiseIntervalMax && chain_.deltaBytes >= kLargeCheckpointBytes / 4
+        && static_cast<double>(chain_.keys) > copiesMax * static_cast<double>(chain_.liveKeys))
         return true;
-    if (deltas_ < kChainDeltas) return false;
-    return fullBytes_ < kLargeCheckpointBytes || 2 * deltaBytes_ >= fullBytes_
-           || deltas_ >= kChainDeltasOfLarge;
+    if (chain_.deltas < kChainDeltas) return false;
+    return chain_.fullBytes < kLargeCheckpointBytes || 2 * chain_.deltaBytes >= chain_.fullBytes
+           || chain_.deltas >= kChainDeltasOfLarge;
 }
 
 void ShardCore::started(Instant now, CheckpointKind kind, bool isEmpty)
@@ -126,17 +132,21 @@ void ShardCore::started(Instant now, CheckpointKind kind, bool isEmpty)
     last_.packDeadline = requested_ ? now : now + interval_ / 2;
     requested_.reset();
     isEmpty = isEmpty && kind == CheckpointKind::kDelta;
-    if (!isEmpty || !emptyBase_) deltas_ = kind == CheckpointKind::kFull ? 0 : deltas_ + 1;
-    emptyBase_ = isEmpty ? std::optional(emptyBase_.value_or(newest_)) : std::nullopt;
+    if (!isEmpty || !chain_.emptyBase)
+        chain_.deltas = kind == CheckpointKind::kFull ? 0 : chain_.deltas + 1;
+    chain_.emptyBase = isEmpty ? std::optional(chain_.emptyBase.value_or(newest_)) : std::nullopt;
     if (kind == CheckpointKind::kFull) needFull_ = rebase_ = false;
 }
 
-void ShardCore::committed(CheckpointId id, std::uint64_t bytes)
+void ShardCore::committed(CheckpointId id, std::uint64_t bytes, std::uint64_t keys,
+                          std::uint64_t liveKeys)
 {
     if (!inFlight_) return;
     inFlight_ = false;
-    if (deltas_ == 0) fullBytes_ = bytes;
-    deltaBytes_ = deltas_ == 0 ? 0 : deltaBytes_ + bytes;
+    if (chain_.deltas == 0) chain_.fullBytes = bytes;
+    chain_.deltaBytes = chain_.deltas == 0 ? 0 : chain_.deltaBytes + bytes;
+    chain_.keys = chain_.deltas == 0 ? keys : chain_.keys + keys;
+    chain_.liveKeys = liveKeys;
     checkpointed_ = startedN_;
     newest_ = id;
 }

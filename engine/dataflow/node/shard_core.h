@@ -74,8 +74,9 @@ public:
     Instant packDeadline() const { return requested_ ? last_.start : last_.packDeadline; }
     // The started checkpoint waits until then for its outputs to be confirmed.
     Instant outputDeadline() const { return last_.start + std::min(interval_ / 2, kOutputWait); }
-    // `bytes`: of the checkpoint.
-    void committed(CheckpointId id, std::uint64_t bytes);
+    // `bytes` and `keys`: of the checkpoint. `liveKeys`: of the state.
+    void committed(CheckpointId id, std::uint64_t bytes, std::uint64_t keys = 0,
+                   std::uint64_t liveKeys = 0);
     // The checkpoint could not be stored, or was not listed; the next one must be full.
     void failed();
     // The base of the next delta is damaged: a full checkpoint is due, after a pause that doubles
@@ -106,7 +107,6 @@ private:
     FrameNo checkpointed_;
     FrameNo startedN_ = 0;
     CheckpointId newest_;
-    std::optional<CheckpointId> emptyBase_;  // of the last checkpoint, if that was empty
     Nanos interval_;
     struct {
         Instant start;
@@ -125,9 +125,14 @@ private:
     bool rebase_ = false;
     bool repeated_ = false;  // the last checkpoint contained no new frame
     bool reshaped_ = false;  // what it has matters to others, also without any frame
-    std::uint32_t deltas_ = 0;
-    std::uint64_t fullBytes_ = 0;
-    std::uint64_t deltaBytes_ = 0;  // of all behind it
+    struct {
+        std::uint32_t deltas = 0;
+        std::uint64_t fullBytes = 0;
+        std::uint64_t deltaBytes = 0;
+        std::uint64_t keys = 0;
+        std::uint64_t liveKeys = UINT64_MAX;    // at the last checkpoint of this owner
+        std::optional<CheckpointId> emptyBase;  // of the last checkpoint, if that was empty
+    } chain_;
     Nanos pause_{0};
     Instant pausedUntil_;
 };

@@ -32,6 +32,15 @@ bool isAfterFailure(const Assign& assign)
     return assign.cause == RestoreCause::kNodeKilled || assign.cause == RestoreCause::kNodeSilent;
 }
 
+// A full checkpoint would upload unchanged state, or delay committed outputs and the replay of the
+// other shards.
+bool continuesChain(const NodeContext& context, const Assign& assign, const KeyedState& state)
+{
+    if (context.env.disk.repository() != nullptr && state.keys() > 0) return true;
+    return (assign.follows || isAfterFailure(assign))
+           && assign.chain.front().bytes > context.piecesOfBytes;
+}
+
 std::uint32_t intervalMsOf(const ShardCore& core)
 {
     return static_cast<std::uint32_t>(
@@ -138,11 +147,7 @@ Status ShardRunner::restore(RestoredShard restored)
         FS_TRY_STATUS(outputs_.restore(restored.outputs, assigned_.chain.back().n,
                                        context_.env.strand.now()));
         savedCounts_ = changeCounts(assigned_, core_, *state_, recordsApplied_);
-        // A full checkpoint would delay committed outputs, and the replay of the other shards.
-        const bool isLarge = assigned_.chain.front().bytes > context_.piecesOfBytes;
-        if ((isLarge && (follows() || isAfterFailure(assigned_)))
-            || (context_.env.disk.repository() != nullptr && state_->keys() > 0))
-            core_.continueChain(assigned_.chain);
+        if (continuesChain(context_, assigned_, *state_)) core_.continueChain(assigned_.chain);
         if (assigned_.replaysAncestors) core_.reshaped();
     }
     loaded_ = context_.env.strand.now();
@@ -165,12 +170,7 @@ void ShardRunner::subscribeAgain(Instant now)
 void ShardRunner::tick(Instant now, bool mayCheckpoint)
 {
     if (fenced_ || gaveUp() || !state_.maintain()) return;
-    if (!subscribed_ && now - lastSubscribe_ >= kRepeat) {
-        // A BoundaryDrain may be waiting for this.
-        if (!follows() && context_.job.routeOf(assigned_.stage).inRounds)
-            sendApplied(context_, assigned_, core_.appliedN(), *state_, outputs_);
-        subscribeAgain(now);
-    }
+    if (!subscribed_ && now - lastSubscribe_ >= kRepeat) subscribeAgain(now);
     if (announcing_ && now - lastAnnounce_ >= kRepeat) {
         lastAnnounce_ = now;
         context_.send("control", CheckpointDone{context_.node, announced_});
@@ -181,7 +181,7 @@ void ShardRunner::tick(Instant now, bool mayCheckpoint)
     if (seam_->reachedBy(core_.appliedN())) passSeam();
     applyWaiting();
     if (gone()) return;
-    if (subscribed_ && outputs_.repeatsApplied(now, isMergedAway(assigned_) || !waiting_.empty()))
+    if (outputs_.repeatsApplied(now, !subscribed_ || isMergedAway(assigned_) || !waiting_.empty()))
         sendApplied(context_, assigned_, core_.appliedN(), *state_, outputs_);
     storeIfConfirmed();
     if (outputs_.wantsCheckpoint()) core_.request(CheckpointReason::kOutputs);
@@ -308,7 +308,7 @@ void ShardRunner::listed(CheckpointId id, Instant now)
 {
     crashPoint("checkpoint.committed");
     announcing_ = false;
-    core_.committed(id, announced_.bytes);
+    core_.committed(id, announced_.bytes, announced_.keys, state_->keys());
     state_.noteCommitted(announced_);
     outputs_.checkpointed(announced_.n, now);
 }

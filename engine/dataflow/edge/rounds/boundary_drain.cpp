@@ -62,7 +62,7 @@ void BoundaryDrain::heard(const Applied& applied)
     if (found != shards_.end() && applied.n > found->second.heard.n) found->second.heard = applied;
 }
 
-// A shard with a new boundary has a new epoch, and repeats its Applied with its subscription.
+// A shard with a new boundary has a new epoch, and repeats its Applied until it is subscribed.
 void BoundaryDrain::probeSilent(const std::function<FrameNo(ShardId)>& confirmedN)
 {
     for (auto& [id, shard] : shards_)

@@ -21,6 +21,26 @@ std::uint64_t oldestEnded(const RoundRules& rules, const auto& stages, std::uint
     return round;
 }
 
+bool needsFrame(const auto& shard, const WatermarkCore& watermarks)
+{
+    const std::int64_t ms = watermarks.watermarkMs(shard.stage);
+    return shard.needsFrame
+           || (shard.heard.n == shard.sent ? shard.heard.wakeMs <= ms : shard.sentMs < ms);
+}
+
+bool holdsChanges(const RoundRules::Stage& rule, const StageProgress& progress)
+{
+    return rule.holds || (rule.isOutput && progress.rounds.hasTransactions);
+}
+
+// A shard with work left would keep its changes while the other shards release theirs.
+bool mayRelease(const auto& shard, const RoundRules& rules, const WatermarkCore& watermarks)
+{
+    const FrameNo lastWithWork = rules.stages[shard.stage].leavesWork ? shard.sent : 0;
+    return shard.heard.n >= std::max(shard.released, lastWithWork)
+           && shard.heard.wakeMs > watermarks.watermarkMs(shard.stage);
+}
+
 }  // namespace
 
 RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCore& watermarks)
@@ -198,13 +218,6 @@ void RoundCore::limitWatermarks()
     }
 }
 
-bool RoundCore::needsFrame(const Shard& shard) const
-{
-    const std::int64_t ms = watermarks_.watermarkMs(shard.stage);
-    return shard.needsFrame
-           || (shard.heard.n == shard.sent ? shard.heard.wakeMs <= ms : shard.sentMs < ms);
-}
-
 bool RoundCore::mayClose(std::size_t stage) const
 {
     const Stage& own = stages_[stage];
@@ -222,26 +235,20 @@ bool RoundCore::mayClose(std::size_t stage) const
            });
 }
 
-// A shard with work left would keep its changes while the other shards release theirs.
-bool RoundCore::mayRelease(std::size_t stage) const
-{
-    const RoundRules::Stage& rule = rules_.stages[stage];
-    if (!rule.holds && !(rule.isOutput && progress_.rounds.hasTransactions)) return true;
-    return std::ranges::all_of(stages_[stage].shards, [&](ShardId id) {
-        const Shard& shard = shards_.at(id);
-        return shard.heard.n >= std::max(shard.released, rule.leavesWork ? shard.sent : 0)
-               && shard.heard.wakeMs > watermarks_.watermarkMs(stage);
-    });
-}
-
 RoundCore::Closing RoundCore::closing() const
 {
+    const auto isReady = [this](ShardId id) {
+        return mayRelease(shards_.at(id), rules_, watermarks_);
+    };
     Closing all;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
-        if (!mayClose(i) || !mayRelease(i)) continue;
+        if (!mayClose(i)) continue;
+        if (holdsChanges(rules_.stages[i], progress_)
+            && !std::ranges::all_of(stages_[i].shards, isReady))
+            continue;
         all.stages |= std::uint64_t{1} << i;
         for (const ShardId id : stages_[i].shards)
-            if (needsFrame(shards_.at(id))) all.shards.push_back(id);
+            if (needsFrame(shards_.at(id), watermarks_)) all.shards.push_back(id);
     }
     return all;
 }
@@ -253,8 +260,7 @@ void RoundCore::stamp(FrameHeader& header, std::uint64_t closingStages)
     Shard& shard = found->second;
     const bool closes = (closingStages >> shard.stage & 1U) != 0;
     shard.sentMs = header.eventTimeMs;
-    const RoundRules::Stage& rule = rules_.stages[shard.stage];
-    const bool holds = rule.holds || (rule.isOutput && progress_.rounds.hasTransactions);
+    const bool holds = holdsChanges(rules_.stages[shard.stage], progress_);
     shard.needsFrame = holds && !closes;
     if (!shard.needsFrame) shard.released = header.n;
     if (holds)
@@ -263,7 +269,7 @@ void RoundCore::stamp(FrameHeader& header, std::uint64_t closingStages)
 
 bool RoundCore::close()
 {
-    const auto lacksFrame = [this](ShardId id) { return needsFrame(shards_.at(id)); };
+    const auto lacksFrame = [this](ShardId id) { return needsFrame(shards_.at(id), watermarks_); };
     bool changed = false;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
         Stage& stage = stages_[i];

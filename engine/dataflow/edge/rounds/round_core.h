@@ -99,9 +99,7 @@ private:
         std::uint64_t closed() const { return ended + cuts.size(); }
     };
 
-    bool needsFrame(const Shard& shard) const;
     bool mayClose(std::size_t stage) const;
-    bool mayRelease(std::size_t stage) const;
     bool start(Instant now, bool inputIsOver);
     bool end(std::size_t index);
     void limitWatermarks();

@@ -90,6 +90,31 @@ void sendToSink(CommitPoints& commits, Network& network)
         network.send("edge", "sink", encode(round));
 }
 
+void adoptDrainedRoutes(RoundCore& rounds, WatermarkCore& watermarks, const StageProgress& progress)
+{
+    const std::optional<RouteTable> routes = rounds.drain().finish();
+    if (!routes) return;
+    watermarks.assign(*routes, progress.shards);
+    rounds.assign(*routes);
+}
+
+BatchCore::Cut cutDrainFrames(const StageDriver::Context& context, RoundCore& rounds,
+                              WatermarkCore& watermarks, const SourcePosition& position)
+{
+    BatchCore::Cut batch = context.batches.cutTime(rounds.drain().waiting(), position);
+    for (BoxFrame& frame : batch.frames) {
+        FrameHeader& header = frame.frame.header;
+        header.dueAt = context.env.strand.now();
+        header.timers = timersFor(0, context.options);
+        rounds.drain().stamp(header);
+        frame.unsealed = emptyStageFrame();
+        frame.unsealed.setWatermark(header.eventTimeMs);
+        watermarks.sent(header.shard, {header.n, 0, frame.unsealed.records().size(), header.dueAt});
+        rounds.sent(header.shard, header.n);
+    }
+    return batch;
+}
+
 }  // namespace
 
 bool admitsSourceBlock(const RoundCore& rounds, const CutBlock& block)
@@ -155,7 +180,7 @@ Status StageDriver::assign(const RouteTable& routes)
     }
     rounds_.commits().noteShards(routes);
     rounds_.drain().assign(routes);
-    adoptRoutes();
+    adoptDrainedRoutes(rounds_, watermarks_, progress_);
     pace_.assign(routes);
     for (const ShardId ended : exchange_.assign(routes, progress_.shards)) {
         progress_.shards.erase(ended);
@@ -163,14 +188,6 @@ Status StageDriver::assign(const RouteTable& routes)
     }
     pollSoon();
     return {};
-}
-
-void StageDriver::adoptRoutes()
-{
-    const std::optional<RouteTable> routes = rounds_.drain().finish();
-    if (!routes) return;
-    watermarks_.assign(*routes, progress_.shards);
-    rounds_.assign(*routes);
 }
 
 Status StageDriver::onOutput(OutputBatch batch)
@@ -190,7 +207,7 @@ void StageDriver::onApplied(const Applied& applied)
     if (!exchange_.isOwner(applied, applied.node)) return;
     watermarks_.heard(applied);
     rounds_.heard(applied);
-    adoptRoutes();
+    adoptDrainedRoutes(rounds_, watermarks_, progress_);
     pace_.applied(applied.shard, applied.n, context_.env.strand.now());
     pollSoon();
 }
@@ -405,27 +422,21 @@ StageDriver::Appended StageDriver::addOutputs(BatchCore::Cut& batch, const Sourc
     return appended;
 }
 
-void StageDriver::addDrainFrames(BatchCore::Cut& batch, Instant dueAt,
-                                 const SourcePosition& position)
+void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
+                       SourcePosition& position)
 {
-    FS_CHECK(batch.frames.empty());
-    inFlight_.emplace_back();
-    batch = context_.batches.cutTime(rounds_.drain().waiting(), position);
-    for (BoxFrame& frame : batch.frames) {
-        FrameHeader& header = frame.frame.header;
-        header.dueAt = dueAt;
-        header.timers = timersFor(0, context_.options);
-        rounds_.drain().stamp(header);
-        frame.unsealed = emptyStageFrame();
-        frame.unsealed.setWatermark(header.eventTimeMs);
-        watermarks_.sent(header.shard, {header.n, 0, frame.unsealed.records().size(), dueAt});
-        rounds_.sent(header.shard, header.n);
+    const auto complete = [&] {
+        position.stageProgress = encodeProgress(progress_);
+        if (shuffles_) shuffles_->closeBatch();
+        nextBatch_.noteBatch(context_.env.strand.now());
+        pollSoon();
+    };
+    if (rounds_.drain().isActive()) {
+        FS_CHECK(batch.frames.empty());
+        inFlight_.emplace_back();
+        batch = cutDrainFrames(context_, rounds_, watermarks_, position);
+        return complete();
     }
-}
-
-void StageDriver::addFrames(BatchCore::Cut& batch, Instant dueAt, const Input& input,
-                            const SourcePosition& position)
-{
     track(batch.frames, dueAt, position);
     inFlight_.push_back(addOutputs(batch, position));
     advanceTime(input);
@@ -455,19 +466,7 @@ void StageDriver::addFrames(BatchCore::Cut& batch, Instant dueAt, const Input& i
     }
     rounds_.close();
     rounds_.drain().noteBatch();
-}
-
-void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
-                       SourcePosition& position)
-{
-    if (rounds_.drain().isActive())
-        addDrainFrames(batch, dueAt, position);
-    else
-        addFrames(batch, dueAt, input, position);
-    position.stageProgress = encodeProgress(progress_);
-    if (shuffles_) shuffles_->closeBatch();
-    nextBatch_.noteBatch(context_.env.strand.now());
-    pollSoon();
+    complete();
 }
 
 void StageDriver::onDurable()

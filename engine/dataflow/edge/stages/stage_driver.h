@@ -99,11 +99,6 @@ private:
         std::uint64_t stages = 0;  // one bit for each that they come from
     };
 
-    // Takes the newest routes once their BoundaryDrain has ended.
-    void adoptRoutes();
-    void addDrainFrames(BatchCore::Cut& batch, Instant dueAt, const SourcePosition& position);
-    void addFrames(BatchCore::Cut& batch, Instant dueAt, const Input& input,
-                   const SourcePosition& position);
     void pollSoon();
     bool isWriting(std::size_t stage) const;
     bool mayCut(std::size_t stage);

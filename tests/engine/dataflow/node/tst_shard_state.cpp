@@ -206,6 +206,24 @@ private Q_SLOTS:
         QCOMPARE(deltasBeforeTheNextFull(1000, 1), FrameNo{kChainDeltas});
     }
 
+    void longInterval_endsAChainOfOutdatedKeys_butNotOneOfNewKeys()
+    {
+        const auto deltas = [](Nanos interval, std::uint64_t newKeys) {
+            ShardCore core = liveCore(interval);
+            for (FrameNo n = 1;; ++n) {
+                core.applied(n);
+                const auto due = core.due(kBegin + n * 1h);
+                if (due->kind == CheckpointKind::kFull && n > 1) return n - 2;
+                core.started(kBegin + n * 1h, due->kind);
+                core.committed(CheckpointId{n}, kLargeCheckpointBytes, n == 1 ? 1000 : 250,
+                               1000 + (n - 1) * newKeys);
+            }
+        };
+        QCOMPARE(deltas(20s, 0), FrameNo{2});
+        QCOMPARE(deltas(5min, 0), FrameNo{9});
+        QCOMPARE(deltas(20s, 250), FrameNo{kChainDeltas});
+    }
+
     void uploadedState_getsOnlyEmptyDeltasOnOneBase()
     {
         ShardCore core = liveCore();
