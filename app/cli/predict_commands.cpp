@@ -26,9 +26,9 @@
 #include "engine/forecast/predict/training/tick_recording.h"
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <cstdio>
-#include <filesystem>
 #include <future>
 #include <memory>
 #include <utility>
@@ -68,29 +68,41 @@ struct PredictorFlags {
     std::string recording;
 };
 
-// The predictor keeps answering if the file cannot be written.
+// Grows in place, so that a crash loses nothing. The predictor keeps answering if a write fails.
 class RecordingFile {
 public:
     Status open(const std::string& path)
     {
         if (path.empty()) return {};
-        if (std::error_code unknown; std::filesystem::exists(path, unknown))
-            return Error{Errc::kInvalid, "--record " + path + ": the file exists: choose another"};
-        return file_.emplace("recording", path, "--record").write("");
+        path_ = path;
+        file_.reset(std::fopen(path.c_str(), "wxe"));
+        if (file_) return {};
+        return errno == EEXIST
+                   ? Error{Errc::kInvalid, "--record " + path + ": the file exists: choose another"}
+                   : failure();
     }
     std::unique_ptr<ForecastModel> attach(std::unique_ptr<ForecastModel> model)
     {
         if (!file_) return model;
         return recordTicks(std::move(model), [this](BytesView lines) {
             if (!status_.ok()) return;
-            status_ = file_->write(lines);
-            if (!status_.ok()) say(status_.error().message);
+            std::fwrite(lines.data(), 1, lines.size(), file_.get());
+            if (std::fflush(file_.get()) == 0 && std::ferror(file_.get()) == 0) return;
+            status_ = failure();
+            say(status_.error().message);
         });
     }
-    Status finish() { return file_ && status_.ok() ? file_->finish() : status_; }
+    const Status& status() const { return status_; }
 
 private:
-    std::optional<WholeFile> file_;
+    Error failure() const
+    {
+        return {Errc::kIo,
+                "--record " + path_ + ": the folder is missing, full or read-only: choose another"};
+    }
+
+    std::string path_;
+    std::unique_ptr<std::FILE, int (*)(std::FILE*)> file_{nullptr, std::fclose};
     Status status_;
 };
 
@@ -137,7 +149,7 @@ int servePredictor(const PredictorFlags& flags, std::vector<SigningKey> keys, Si
     strand.stop();
     service.reset();
     if (!listening.ok()) return reportError(listening.error());
-    if (started.ok()) started = recording.finish();
+    if (started.ok()) started = recording.status();
     return started.ok() ? 0 : reportError(started.error());
 }
 
@@ -185,6 +197,12 @@ Result<std::string> trainModel(Disk& disk, TrainOptions& options, const ArrivalS
     if (flags.isCapacity) {
         FS_TRY(const double stepMinutes, traceStepMinutes(flags.step));
         return trainCapacityCommand(disk, options, stepMinutes);
+    }
+    // Generating the streams takes many seconds, so a bad recording is refused first.
+    for (const std::string& path : options.recordings) {
+        const Result<Bytes> text = disk.readWhole(path);
+        if (!text.ok()) return text.error().during("read the recording");
+        if (const auto shards = readRecording(path, *text); !shards.ok()) return shards.error();
     }
     FS_TRY(options.arrivals, readArrivalSeries(disk, sources));
     FS_TRY(options.streams, trainingStreams(options.seed));
@@ -370,7 +388,7 @@ void addPredictCommands(CLI::App& app, int& exitCode)
               "long-horizon model (the bundled one)");
     addOption(*command, "--model-key FILE", flags->keys, "see `foreshard run --help`");
     addOption(*command, "--record FILE", flags->recording,
-              "save the shards' loads for `predict train`; the file appears at the stop");
+              "write the shards' loads to this new file, for `predict train`");
     command->add_flag("--supervised", flags->supervised,
                       "internal: a machine starts the predictor of its cluster");
     command->callback([flags, &exitCode] {

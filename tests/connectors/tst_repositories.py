@@ -130,6 +130,15 @@ class OfEveryPlace:
 class InAFolder(OfEveryPlace, RepositoryTest):
     PLACE = Folder
 
+    def test_a_chain_from_the_cache_is_read_again_before_its_next_delta_is_verified(self):
+        engine = self.engine("--checkpoints", self.place.uri)
+        for _ in range(3):
+            self.saved()
+        self.stop(engine)
+        self.place.damage(max(self.place.names(), key=lambda name: int(name.split("-")[4])))
+        self.engine()
+        self.assertIn("is invalid", json.dumps(self.saved()))
+
     def test_records_are_applied_while_checkpoints_wait(self):
         engine = self.engine("--checkpoints", self.place.uri)
         self.saved()

@@ -53,6 +53,21 @@ bool isDamage(Errc code)
            || code == Errc::kUnsupported;
 }
 
+// A restarted node may have continued its chain from its cache, although the repository has lost
+// it. That part is therefore read again with the first delta.
+std::vector<CheckpointInfo> toVerify(const ManifestCore& listed, ShardId shard)
+{
+    std::vector<CheckpointInfo> chain = listed.chain(shard);
+    const CheckpointInfo newest = chain.back();
+    const bool isFirst = std::ranges::none_of(listed.of(shard), [&](const CheckpointInfo& info) {
+        return info.epoch == newest.epoch && info.state == CheckpointState::kVerified;
+    });
+    std::erase_if(chain, [&](const CheckpointInfo& info) {
+        return info.state != CheckpointState::kListed && !(isFirst && info.node == newest.node);
+    });
+    return chain;
+}
+
 }  // namespace
 
 std::string nameOf(const CheckpointInfo& info)
@@ -375,8 +390,7 @@ std::vector<CheckpointInfo> CheckpointCore::unverified()
         if (it == shards.end()) it = shards.begin();
         if (found.size() >= kScrubAtOnce || bytes >= kScrubBytesAtOnce) break;
         if (view_.owner(*it) == nullptr) continue;
-        for (CheckpointInfo& info : view_.checkpoints.chain(*it)) {
-            if (info.state != CheckpointState::kListed) continue;
+        for (CheckpointInfo& info : toVerify(view_.checkpoints, *it)) {
             bytes += info.bytes;
             scrub_.shard = *it;
             found.push_back(std::move(info));

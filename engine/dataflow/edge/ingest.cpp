@@ -69,6 +69,8 @@ Nanos gatherTime(const RouteTable& routes, const EdgeOptions& options, bool hasS
 
 bool mayAwaitNotice(const BlockPipeline::ReadNews& news, const SourceReader& reader)
 {
+    // A set of files may be between two of them.
+    if (reader.watchesFiles() && std::ranges::any_of(news.times, &InputTime::behind)) return false;
     return news.records == 0 && !news.hasBacklog && news.heldFor.empty()
            && reader.announcesArrivals();
 }
