@@ -1,4 +1,5 @@
 """A default cluster has a recovery target, and its outputs wait for no checkpoint."""
+import contextlib
 import json
 import unittest
 
@@ -67,6 +68,29 @@ class RecoveryTarget(PartitionedTest):
             self.assertEqual(checkpoints()[shard]["keys"], 0)
         self.orders.send(1)
         self.assert_results("c\n501\n")
+
+    def test_compressed_checkpoints_are_restored_and_their_damage_is_found(self):
+        self.orders = NatsOrders(self, inputs=2)
+        self.orders.send(4000)
+        self.start_cluster("--checkpoints", f"dir:{self.folder}/objects", partitions=2,
+                           policy="fixed:50", query=f"""
+            CREATE TABLE t (n BIGINT) WITH (uri = '{self.orders.uri}');
+            SELECT count(DISTINCT n) AS c FROM t""")
+        self.assert_results("c\n4000\n")
+        self.running(lambda status: status["shards"] and all(
+            (one["last_checkpoint"] or {"n": 0})["n"] == one["applied_n"]
+            for one in status["shards"]))
+        self.machines[1].end()
+        self.orders.send(1)
+        self.assert_results("c\n4001\n")
+        self.assertNotIn("is invalid", self.leader().ctl("events").stdout)
+
+        for path in self.folder.glob("objects/*/[0-9]*[0-9]"):
+            with contextlib.suppress(FileNotFoundError):
+                if (content := path.read_bytes()).startswith(b"\x28\xb5\x2f\xfd"):
+                    path.write_bytes(content[:-9])
+
+        self.wait_for(lambda: "is invalid" in self.leader().ctl("events").stdout)
 
     def test_a_promise_keeps_its_released_limits(self):
         self.begin(policy="promise")

@@ -76,7 +76,7 @@ bool wantsStandby(const AssignmentState& assignment, StandbyFor setting)
     });
 }
 
-// A handover would discard the checkpoint that follows a move, which forces a full one, and would
+// A handover would discard the checkpoint that follows a move, and would
 // have to fetch the previous checkpoint from the repository to learn what the sink has confirmed.
 bool awaitsCheckpoint(const ShardSnapshot& shard, WallMillis now)
 {
@@ -155,7 +155,7 @@ GuestRequests::Usage GuestRequests::usageOf(const ClusterSnapshot& status)
         const Ppm ahead = shard.ahead.empty() ? shard.predicted : shard.ahead.back().p50;
         usage.operatorLoad = std::min(kLoadMax, usage.operatorLoad + ahead);
         usage.isSettled = usage.isSettled && shard.state == ShardState::kLive;
-        usage.awaitsCheckpoint = usage.awaitsCheckpoint || awaitsCheckpoint(shard, status.wallMs);
+        if (awaitsCheckpoint(shard, status.wallMs)) usage.unsaved.insert({shard.id, shard.epoch});
     }
     usage.saturated = usage.isSettled && status.flow.shardsBlocked == 0 && waiting > kOneNode;
     for (const MoveSnapshot& move : status.moves)
@@ -191,10 +191,16 @@ void GuestRequests::act(const Usage& usage, LogIndex version)
     const Instant now = seat_.env.strand.now();
     release([&](const Held& one) { return now >= one.until || isMet(one.wishes, usage); });
     const PartitionGuest* const target = row_.isWarmingUp() ? row_.guest(row_.target) : nullptr;
-    if (target != nullptr && usage.isSettled && !usage.awaitsCheckpoint
+    if (target != nullptr && usage.isSettled && usage.unsaved.empty()
         && usage.up.contains(target->node) && !usage.inService.contains(seat_.self.node))
         seat_.services.send({target->machine, seat_.partition}, kHandOverService,
                             encodePartitionMessage({HandOver{row_.epoch}}));
+    // The interval may be minutes long.
+    for (const auto& shard : usage.unsaved)
+        if (target != nullptr && usage.isSettled && hurried_.insert(shard).second)
+            seat_.env.network.send(
+                "worker", "control",
+                encode(Command{.actor = "coordinator", .body = CheckpointCommand{shard.first}}));
     // Only the partition's own planner can split the shards that are too busy for one node.
     if (!usage.balances && std::ranges::any_of(row_.guests, &PartitionGuest::lent))
         seat_.env.network.send(

@@ -39,7 +39,7 @@ private:
         bool saturated = false;
         bool isSettled = false;  // every shard is live, and none is moving
         bool balances = false;
-        bool awaitsCheckpoint = false;  // of a large shard that has just moved
+        std::set<std::pair<ShardId, Epoch>> unsaved;  // large shards that have just moved
     };
 
     static Usage usageOf(const ClusterSnapshot& status);
@@ -56,7 +56,8 @@ private:
     // The row's version at the previous observation: the next status is newer than that row.
     LogIndex observedVersion_ = 0;
     std::vector<Held> held_;
-    Ppm outlook_ = 0;  // of all shards
+    Ppm outlook_ = 0;                              // of all shards
+    std::set<std::pair<ShardId, Epoch>> hurried_;  // were asked for a checkpoint
     bool looks_ = false;
     Lifetime lifetime_;
 };

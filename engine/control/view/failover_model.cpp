@@ -15,7 +15,7 @@ constexpr double kPerLoggedByte = 9e-9;
 constexpr double kPerSourceRecord = 5.5e-6;
 constexpr double kPerLoadedCheckpoint = 1e-3;
 // Beyond the replay, with which loading overlaps.
-constexpr double kPerLoadedByte = 12e-9;
+constexpr double kPerLoadedByte = 8e-9;
 // The upload, synced copy, verification, deletion and log entries of even an empty checkpoint.
 constexpr double kPerStoredCheckpoint = 3e-3;
 

@@ -3,6 +3,7 @@
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/server/host/state_memory.h"
+#include "engine/storage/checkpoint/compressed_objects.h"
 
 namespace foreshard {
 namespace {
@@ -37,6 +38,9 @@ Result<std::unique_ptr<WorkerNode>> WorkerNode::open(const EngineHostOptions& en
     if (!rulesOf(roster).nodesHaveSettings) self.repositoryUri_ = roster.checkpoints;
     self.standby_ = engine.control.standby;
     self.disk_->keepPrivate(options.machineData);
+    if (options.repository && roster.dataFormat >= kFirstFormatWithCompressedObjects
+        && !rulesOf(roster).engineManagesNodes)
+        options.repository = compressingCheckpoints(std::move(options.repository), *self.disk_);
     if (options.repository) self.disk_->useRepository(std::move(options.repository));
     self.disk_->startThreads();
     self.wires_ = std::make_shared<ZmqNetwork>(engine.security);

@@ -2,6 +2,7 @@
 
 #include "engine/common/base/crc32c.h"
 #include "engine/storage/checkpoint/checkpoint_object.h"
+#include "engine/storage/checkpoint/compressed_objects.h"
 #include "engine/storage/checkpoint/state_file_collector.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/wire/codec.h"
@@ -155,6 +156,7 @@ Status fetch(Repository& repository, const CheckpointInfo& info, const Take& tak
         sealed = repository.get(objectName(object));
     }
     if (!sealed.ok()) return sealed.error();
+    *sealed = expandObject(std::move(*sealed), info.bytes);
     const std::string where = "the repository's object " + objectName(object);
     return holds(*sealed, info) ? giveAll(*sealed, where, info, take) : damaged(info, where);
 }
