@@ -170,7 +170,12 @@ void ShardRunner::subscribeAgain(Instant now)
 void ShardRunner::tick(Instant now, bool mayCheckpoint)
 {
     if (fenced_ || gaveUp() || !state_.maintain()) return;
-    if (!subscribed_ && now - lastSubscribe_ >= kRepeat) subscribeAgain(now);
+    if (!subscribed_ && now - lastSubscribe_ >= kRepeat) {
+        subscribeAgain(now);
+        // BoundaryDrain withholds the answer until it has an Applied, even if the job has no sink.
+        if (assigned_.stage > 0 && outputs_.rows() == nullptr && !follows())
+            sendApplied(context_, assigned_, core_.appliedN(), *state_, outputs_);
+    }
     if (announcing_ && now - lastAnnounce_ >= kRepeat) {
         lastAnnounce_ = now;
         context_.send("control", CheckpointDone{context_.node, announced_});

@@ -18,6 +18,8 @@ add_test(NAME seed_resumed_pipe_skips_its_stored_part_without_idling
     COMMAND foreshard simulate --seed 92005068)
 add_test(NAME seed_partition_without_old_rows_waits_for_the_emptied_table
     COMMAND foreshard simulate --seed 1703 --faults changes)
+add_test(NAME seed_split_without_a_sink_survives_a_lost_confirmation
+    COMMAND foreshard simulate --seed 94000007)
 add_test(NAME seed_of_a_large_cluster
     COMMAND foreshard simulate --seed 1 --nodes 10 --shards 200 --plans 100)
 add_test(NAME seed_of_a_large_cluster_with_eight_edges
