@@ -86,6 +86,17 @@ std::int64_t nextTimerMs(KeyedState& state)
     return next == nullptr ? kNeverMs : next->ms;
 }
 
+void sendSubscribe(NodeContext& context, const Assign& assign, FrameNo fromN)
+{
+    Subscribe subscribe{assign, context.node};
+    subscribe.incarnation = context.incarnation;
+    subscribe.fromN = fromN;
+    subscribe.window = context.windowBytes;
+    subscribe.fence = assign.fence;
+    subscribe.follows = assign.follows;
+    context.send("edge", subscribe);
+}
+
 void sendApplied(NodeContext& context, const Tenure& tenure, FrameNo n, KeyedState& state,
                  const ShardOutputs& outputs)
 {
@@ -158,13 +169,7 @@ Status ShardRunner::restore(RestoredShard restored)
 void ShardRunner::subscribeAgain(Instant now)
 {
     lastSubscribe_ = now;
-    Subscribe subscribe{assigned_, context_.node};
-    subscribe.incarnation = context_.incarnation;
-    subscribe.fromN = core_.appliedN() + 1;
-    subscribe.window = context_.windowBytes;
-    subscribe.fence = assigned_.fence;
-    subscribe.follows = assigned_.follows;
-    context_.send("edge", subscribe);
+    sendSubscribe(context_, assigned_, core_.appliedN() + 1);
 }
 
 void ShardRunner::tick(Instant now, bool mayCheckpoint)

@@ -65,6 +65,12 @@ public:
         peers_.network.send(from, "node/0", encode(message));
         run(100ms);
     }
+    // Forgets the earlier messages.
+    void listenFor(Nanos time)
+    {
+        heard_.clear();
+        run(time);
+    }
     Tenure tenure() const { return {assigned.shard, assigned.epoch}; }
     // The next epoch.
     void assign(bool follows = false)
@@ -181,11 +187,13 @@ private Q_SLOTS:
         rig.deliver(1);
         rig.confirm("sink", 1);
         rig.assign();
+        rig.listenFor(5s);
         QVERIFY(rig.last<Applied>("edge").epoch != rig.assigned.epoch);
 
         rig.assigned.seam.takesSince = Epoch{rig.assigned.epoch.value + 1};
         rig.reshard();
 
+        rig.listenFor(5s);
         QVERIFY(rig.last<Applied>("edge").epoch == rig.assigned.epoch);
         QCOMPARE(rig.applied(), FrameNo{1});
     }
