@@ -6,6 +6,7 @@
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/common/model/addresses.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/scaling/recovery_target.h"
 #include "engine/control/pool/node_provider.h"
 #include "engine/storage/control_log/edit_mark.h"
 #include "engine/control/view/failover_model.h"
@@ -80,6 +81,31 @@ void requestLastCheckpoints(const AssignmentState& assignment, Effects& effects)
     for (const auto& [id, owner] : assignment.shards)
         effects.send(nodeAddress(owner.node),
                      CheckpointNow{{id, owner.epoch}, CheckpointReason::kClose});
+}
+
+void requestEarlyCheckpoints(Instant now, const ControlView& view, const LoadTracker& loads,
+                             const OwnershipCore& ownership, ReplayGuard& guard, Effects& effects)
+{
+    const IntervalPolicySetting& policy = view.assignment.policy;
+    if (!isTargetPolicy(policy)) return;
+    std::map<NodeId, Nanos> recovery;
+    for (const auto& [id, away] : RecoveryForecast(view, loads, ownership).all(now)) {
+        Nanos& longest = recovery[view.owner(id)->node];
+        longest = std::max(longest, away.time);
+    }
+    std::vector<ReplayGuard::Shard> unsaved;
+    for (const auto& [id, owner] : view.assignment.shards) {
+        const CheckpointInfo* const newest = view.checkpoints.newest(id);
+        if (newest == nullptr || newest->n >= view.edge.of(id).lastN) continue;
+        if (owner.intervalOverrideMs > 0) continue;
+        unsaved.push_back({id, newest->id, loads.of(id).interval.ms * 1ms,
+                           toSeconds(recovery[owner.node]) / toSeconds(policy.backWithinMs * 1ms)});
+    }
+    for (const ShardId id : guard.step(now, unsaved)) {
+        const ShardAssignment& owner = *view.owner(id);
+        effects.send(nodeAddress(owner.node),
+                     CheckpointNow{{id, owner.epoch}, CheckpointReason::kInterval});
+    }
 }
 
 // CheckpointCore and RestoreCore both get a ScrubReply; this bit marks the ids of the latter.
@@ -339,6 +365,10 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     }
     // The watch forecasts the recovery of every shard, only to warn.
     if (goesOn && (pace == 1 || ticks_.count % (10 * pace) == 0)) plans_.promise.step(now, effects);
+    if (goesOn && options_.failover && ticks_.count % (10 * pace) == 0) {
+        requestEarlyCheckpoints(now, view_, loads_.tracker(), ownership_,
+                                options_.failover->guard(), effects);
+    }
     watchSink(now, effects);
     snapshots_.stages().tick(now, effects);
     checkpoints_.tick(now, effects);

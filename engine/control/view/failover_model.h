@@ -4,6 +4,7 @@
 // the estimates. Lives on control's strand. Pure.
 #include "engine/control/view/control_view.h"
 #include "engine/forecast/predict/replay_budget.h"
+#include "engine/forecast/predict/replay_guard.h"
 
 #include <functional>
 
@@ -44,6 +45,7 @@ public:
     Nanos restoreTime() const;
     void complete(NodeAhead& node) const;
     void complete(std::uint32_t stage, BudgetedShard& shard) const;
+    ReplayGuard& guard() { return guard_; }
 
 private:
     // Seconds at the typical speed.
@@ -75,6 +77,7 @@ private:
     std::optional<std::pair<Instant, Rereading>> measuredAt_;
     double loading_ = 0;
     Corrections corrections_;
+    ReplayGuard guard_;
     struct {
         std::size_t shards = 0;
         double expected = 0;

@@ -1,5 +1,7 @@
 #include "engine/forecast/predict/replay_budget.h"
 
+#include "engine/forecast/predict/replay_guard.h"
+
 #include <algorithm>
 #include <cmath>
 #include <cstdio>
@@ -219,8 +221,9 @@ void divideReplayBudget(const IntervalPolicySetting& policy, const NodeAhead& no
     addRereading({readers, shares.end()}, node.sourceRereading);
     addRereading(shares, node.logRereading);
     const double whole = replayBudgetOf(policy, node);
-    const double replay =
-        assignIntervals(policy, node, std::max(whole - overridden, whole / 2), shares);
+    const double factor = node.failover > 0s ? ReplayGuard::kIntervalFactor : 1;
+    const double budget = factor * std::max(whole - overridden, whole / 2);
+    const double replay = assignIntervals(policy, node, budget, shares) / factor;
     // As RecoveryForecast computes it.
     const double recovery =
         toSeconds(node.restoreTime) * (1 + std::min(node.load + node.rise, kBusiestLoad))

@@ -30,12 +30,44 @@ struct FailoverStage : ControlStage {
     }
 };
 
+// The seconds at which a shard with an interval of 100 s is due, if it takes no checkpoint.
+std::vector<int> dueSeconds(double targetUsed)
+{
+    ReplayGuard guard;
+    const std::array shards{ReplayGuard::Shard{kShard, CheckpointId{1}, 100'100ms, targetUsed}};
+    std::vector<int> seconds;
+    for (int second = 0; second < 150; ++second)
+        if (!guard.step(kNow + second * 1s, shards).empty()) seconds.push_back(second);
+    return seconds;
+}
+
 }  // namespace
 
 class FailoverModelTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void checkpoint_comesEarlier_theCloserTheEstimateIsToTheTarget()
+    {
+        QCOMPARE(dueSeconds(0.7), std::vector<int>{});
+        QCOMPARE(dueSeconds(0.77), std::vector<int>{81});
+        QCOMPARE(dueSeconds(0.9), (std::vector<int>{61, 122}));
+        QCOMPARE(dueSeconds(50), (std::vector<int>{61, 122}));
+    }
+
+    void regularCheckpoint_postponesTheEarlyOne()
+    {
+        ReplayGuard guard;
+        std::array shards{ReplayGuard::Shard{kShard, CheckpointId{1}, 100s, 1}};
+        QVERIFY(guard.step(kNow, shards).empty());
+
+        shards[0].newest = CheckpointId{2};
+
+        QVERIFY(guard.step(kNow + 50s, shards).empty());
+        QVERIFY(guard.step(kNow + 100s, shards).empty());
+        QCOMPARE(guard.step(kNow + 120s, shards), std::vector<ShardId>{kShard});
+    }
+
     void rereading_beginsAtTheOldestCheckpoint()
     {
         FailoverStage stage;

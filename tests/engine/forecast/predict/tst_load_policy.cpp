@@ -2,6 +2,7 @@
 #include "engine/forecast/predict/interval_policy.h"
 #include "engine/forecast/predict/load_classifier.h"
 #include "engine/forecast/predict/replay_budget.h"
+#include "engine/forecast/predict/replay_guard.h"
 
 #include <QTest>
 
@@ -186,7 +187,8 @@ void LoadPolicyTest::target_countsRereadingFromTheOldestCheckpoint()
 
     QVERIFY(source.ms < busy.ms && 10 * busy.ms < large.ms);
     QCOMPARE(idle.ms, large.ms);
-    const double recoveryMs = 2000 + 0.101 * source.ms + 0.05 * busy.ms + 0.011 * large.ms;
+    const double replayMs = 0.101 * source.ms + 0.05 * busy.ms + 0.011 * large.ms;
+    const double recoveryMs = 2000 + ReplayGuard::kEarliestShare * replayMs;
     QVERIFY2(recoveryMs > 3000 && recoveryMs < 4500, qPrintable(QString::number(recoveryMs)));
 }
 
