@@ -1,7 +1,8 @@
 """The costs of a SQL job with a sink on a default cluster, and its pause when a machine is lost.
 
 Run `./dev cluster Recovery` on an idle machine. Variables: FORESHARD_RATE at the peak,
-FORESHARD_CYCLES of the input that are measured, FORESHARD_RUNS of the kill, and FORESHARD_POLICY.
+FORESHARD_CYCLES of the input that are measured, FORESHARD_RUNS of the kill, FORESHARD_POLICY,
+FORESHARD_PREDICTOR, and for the trial of a large state, FORESHARD_KEYS.
 """
 import bisect
 import collections
@@ -24,7 +25,7 @@ from cpu_group import cpu_seconds
 from program import ProgramTest
 from trials import asked, tell
 
-CYCLE_SECONDS, SENDS_PER_SECOND, PROBES = 150, 50, 12
+CYCLE_SECONDS, SENDS_PER_SECOND, PROBES, TARGET_SECONDS = 150, 50, 12, 5
 JOB = """CREATE TABLE orders (buyer TEXT, item BIGINT, shop BIGINT, cents BIGINT, sent DOUBLE)
     WITH (connector = 'nats', url = '{0}', stream = 'ORDERS{{0..2}}');
 CREATE TABLE probes WITH (connector = 'nats', url = '{0}', subject = 'out.probes');
@@ -55,6 +56,15 @@ class Orders:
         self.outputs, self.false_rows = [], []
         self.stopped, self.publisher = threading.Event(), threading.Thread(target=self.publish)
         threading.Thread(target=self.listen, daemon=True).start()
+
+    def publish_distinct(self, count):
+        """Each order has a buyer and an item of its own, and so adds five keys to the state."""
+        for first in range(0, count, 1000):
+            numbers = range(first, min(first + 1000, count))
+            self.client.publish(f"orders{first % 3}", *(
+                f'{{"buyer":"new{n}","item":{-1 - n},"shop":{n % 20},"cents":{n % 9973}}}'
+                for n in numbers))
+            self.count += len(numbers)
 
     def stop(self):
         self.stopped.set()
@@ -112,18 +122,32 @@ class Recovery(ProgramTest):
                    if line.startswith("write_bytes")]
         return self.orders.checkpoint_bytes, sum(map(cpu_seconds, pids)), sum(map(int, written))
 
-    def measure(self, seconds):
-        began, before = time.time(), self.totals()
-        time.sleep(seconds)
+    def load(self):
+        loads = []
+        for _ in range(10):
+            time.sleep(1)
+            loads += [one["load"] for one in self.status()["partitions"]]
+        return statistics.mean(loads)
+
+    def measure(self, cycles):
+        """Begins at a peak of the input."""
+        began, before, loads = time.time(), self.totals(), []
+        for half in range(1, 2 * cycles + 1):
+            time.sleep(began + half * CYCLE_SECONDS / 2 - 11 - time.time())
+            loads.append(self.load())
+        seconds = time.time() - began
         saved, cores, written = ((new - old) / seconds for old, new in zip(before, self.totals()))
         latency = statistics.quantiles((1000 * delay for one in self.orders.outputs_since(began)
                                         for delay in one.latencies), n=100)
         intervals = sorted(shard["interval_ms"] / 1000 for shard in self.status()["shards"])
         tell(f"checkpoints {saved / 1e3:.0f} kB/s, every {intervals[0]} to {intervals[-1]} s; "
              f"{cores:.2f} cores; disk {written / 1e6:.1f} MB/s; "
-             f"latency p50 {latency[49]:.0f} ms, p99 {latency[98]:.0f} ms")
+             f"latency p50 {latency[49]:.0f} ms, p99 {latency[98]:.0f} ms; "
+             f"load {statistics.mean(loads[::2]):.1%} at the trough, "
+             f"{statistics.mean(loads[1::2]):.1%} at the peak")
 
     def kill(self, leader):
+        """Returns for how many seconds the sink was out of date."""
         status = self.status()
         leads = {one["name"]: one["leads"] for one in status["machines"]}
         victim = max(status["partitions"], key=lambda one: leads[one["machine"]] == leader)
@@ -132,35 +156,64 @@ class Recovery(ProgramTest):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
         self.wait_for(lambda: min(self.orders.newest.values()) > began + 10)
+        age = max(one.age for one in self.orders.outputs_since(began))
         tell(f"{'leader' if leads[victim['machine']] else 'follower'}: the sink was "
-             f"{max(one.age for one in self.orders.outputs_since(began)):.1f} s out of date; "
-             f"estimated {victim['recovery_estimate_ms'] / 1000:.1f} s")
-        self.call("cluster", "up", "--data", "c")
-        time.sleep(20)
+             f"{age:.1f} s out of date; estimated {victim['recovery_estimate_ms'] / 1000:.1f} s")
+        return age
 
-    def test_three_groupings_and_a_join(self):
-        server, policy = NatsServer(self), asked("POLICY", "")
+    def begin(self):
+        server = NatsServer(self)
         self.orders, self.endpoint = Orders(server), f"ipc://{self.folder}/c/m0/ctl.sock"
         self.addCleanup(self.orders.listener.socket.shutdown, socket.SHUT_RDWR)
         self.append("job.sql", JOB.format(server.address))
-        self.append("job.toml", "[run]", 'sql = "job.sql"', policy and f'policy = "{policy}"')
+        self.append("job.toml", "[run]", 'sql = "job.sql"', *(
+            f'{name} = "{value}"' for name in ("policy", "predictor")
+            if (value := asked(name.upper(), ""))))
         self.addCleanup(self.call, "cluster", "down", "--data", "c")
         self.call("cluster", "up", "--config", "job.toml", "--data", "c")
+
+    def start_input(self):
         self.orders.publisher.start()
         self.addCleanup(self.orders.stop)
 
-        time.sleep(CYCLE_SECONDS / 2)
-        self.measure(asked("CYCLES", 2) * CYCLE_SECONDS)
-        for run in range(asked("RUNS", 4)):
-            self.kill(leader=run % 2 == 0)
-
+    def assert_exact_probes(self):
         self.orders.stop()
         self.wait_for(lambda: all(self.orders.newest[buyer] == times[-1]
                                   for buyer, times in self.orders.times.items()))
+        self.assertEqual(self.orders.false_rows, [])
+
+    def test_three_groupings_and_a_join(self):
+        self.begin()
+        self.start_input()
+        time.sleep(CYCLE_SECONDS / 2)
+        self.measure(asked("CYCLES", 2))
+        for run in range(asked("RUNS", 4)):
+            self.kill(leader=run % 2 == 0)
+            self.call("cluster", "up", "--data", "c")
+            time.sleep(20)
+
+        self.assert_exact_probes()
         self.wait_for(lambda: self.orders.count == sum(
             int(line.split(",")[1]) for line in
             self.call("results", "--data", "c/m0", "--view", "items").stdout.splitlines()[1:]))
-        self.assertEqual(self.orders.false_rows, [])
+
+    def test_a_large_state_meets_the_target_or_is_reported_beforehand(self):
+        self.begin()
+        total = asked("KEYS", 3_000_000)
+        self.orders.publish_distinct(total)
+        for count in range(0, total + 1, 100_000):  # each wait has a time limit
+            self.wait_for(lambda count=count: count <= sum(
+                one["records_applied"] for one in self.status()["partitions"]))
+        self.start_input()
+        time.sleep(60)
+        size = sum(one["state_bytes"] for one in self.status()["partitions"])
+        warnings = [line for line in self.ctl("status").stdout.splitlines() if "MISSED" in line]
+        tell(f"{size / 2**20:.0f} MiB of state; the status says: {warnings}")
+
+        age = self.kill(leader=False)
+
+        self.assertTrue(age <= TARGET_SECONDS or warnings)
+        self.assert_exact_probes()
 
 
 if __name__ == "__main__":
