@@ -15,6 +15,9 @@ constexpr Nanos kRetryAfterLoss = 500ms;  // the time of a repair
 bool WorkerCore::assign(const PartitionAssignment& row)
 {
     if (epoch_ != Epoch{} && (row.owner != machine_ || row.epoch != epoch_)) return false;
+    // The target has the shards, so a final checkpoint would only prolong the pause.
+    if (epoch_ != Epoch{} && row_.isWarmingUp() && !row.live && row.target == row_.target)
+        return false;
     row_ = row;
     if (row.owner == machine_) epoch_ = row.epoch;
     return true;

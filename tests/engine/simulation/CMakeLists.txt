@@ -20,6 +20,10 @@ add_test(NAME seed_partition_without_old_rows_waits_for_the_emptied_table
     COMMAND foreshard simulate --seed 1703 --faults changes)
 add_test(NAME seed_split_without_a_sink_survives_a_lost_confirmation
     COMMAND foreshard simulate --seed 94000007)
+add_test(NAME seed_handover_after_a_lost_tail
+    COMMAND foreshard simulate --seed 95000080 --faults lost-tails)
+add_test(NAME seed_handover_after_lost_outputs
+    COMMAND foreshard simulate --seed 95001074 --faults lost-tails)
 add_test(NAME seed_of_a_large_cluster
     COMMAND foreshard simulate --seed 1 --nodes 10 --shards 200 --plans 100)
 add_test(NAME seed_of_a_large_cluster_with_eight_edges

@@ -190,15 +190,20 @@ void Coordinator::tick()
         settledAt_ = view_.now();
     for (const auto& service : services_.all)
         if (view_.isComplete()) service->tick();
-    if (hasJob(keeper_.roster(), view_.table()))
-        core_.decide(keeper_.roster().change.step == GenerationStep::kPreparing);
-    commit();
+    decide();
     if (shouldResign()) keeper_.handOver();
     const Nanos period =
         std::min(view_.stretch(kTicksPerSnapshot * kCoordinatorTick), kSnapshotPeriodMax);
     if (++ticks_ * kCoordinatorTick < period || !hasStatus()) return;
     ticks_ = 0;
     clients_.publish([this] { return *snapshot(); });
+}
+
+void Coordinator::decide()
+{
+    if (hasJob(keeper_.roster(), view_.table()))
+        core_.decide(keeper_.roster().change.step == GenerationStep::kPreparing);
+    commit();
 }
 
 bool Coordinator::hasStatus() const
@@ -265,7 +270,13 @@ void Coordinator::fromAgent(const std::string& machine, const SharedBytes& bytes
         for (WorkerReport& worker : report->workers)
             worker.fencedBy = {};
     }
-    if (view_.heard(machine, std::move(*report))) sendTable(view_.hosts().at(machine));
+    if (!view_.heard(machine, std::move(*report))) return;
+    sendTable(view_.hosts().at(machine));
+    // The outputs pause until the target of a move takes over.
+    const auto isHandedOver = [&machine](const PartitionAssignment& row) {
+        return row.owner == machine && !row.target.empty() && !row.live;
+    };
+    if (std::ranges::any_of(view_.table().rows, isHandedOver)) decide();
 }
 
 void Coordinator::fromWorker(ServiceNetwork& network, const ServicePeer& from,

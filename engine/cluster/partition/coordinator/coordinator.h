@@ -36,6 +36,7 @@ public:
 private:
     Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options, PartitionTable table);
     void tick();
+    void decide();
     bool hasStatus() const;
     bool shouldResign() const;
     void commit(const std::function<void()>& then = {});

@@ -214,8 +214,10 @@ void CoordinatorCore::heard(const ServicePeer& from, const HandOver& ready)
     if (from.partition >= draft_.rows.size() || view_.isLost(from.machine)) return;
     PartitionAssignment& row = draft_.rows[from.partition];
     if (!row.isWarmingUp() || row.target != from.machine || row.epoch != ready.epoch) return;
-    ++draft_.moves;
-    assign(row, row.target);
+    // The owner exits first. Its machine then reports where the log ends, so that the target does
+    // not continue from a log whose tail the broker has just lost.
+    row.live = false;
+    timers_[row.partition].moveBegan = view_.now();
 }
 
 void CoordinatorCore::evacuate(PartitionAssignment& row)

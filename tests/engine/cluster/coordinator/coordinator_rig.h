@@ -48,7 +48,8 @@ struct WorkerScript {
     std::map<std::uint32_t, GuestWishes> wishes;
     std::map<std::uint32_t, Ppm> operatorLoads;
     std::set<char> crashing, hanging, brokerless, isolated;
-    std::set<char> warming;  // targets that are not ready yet
+    std::set<char> warming;    // targets that are not ready yet
+    std::set<char> lingering;  // whose workers keep running when they are stopped
     std::set<std::uint32_t> restoring;
     std::uint64_t stateBytes = 0;
     std::int64_t lagMs = 0;
@@ -145,7 +146,7 @@ struct ScriptedMachine final : Network, PartitionWorkers {
     }
     void stop(std::uint32_t partition) override
     {
-        if (!script.hanging.contains(name)) kill(partition);
+        if (!script.hanging.contains(name) && !script.lingering.contains(name)) kill(partition);
     }
     void kill(std::uint32_t partition) override { end(partition, {}); }
     void end(std::uint32_t partition, const std::string& why, Epoch fencedBy = {})

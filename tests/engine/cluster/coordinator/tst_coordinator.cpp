@@ -212,6 +212,21 @@ private Q_SLOTS:
         QCOMPARE(rig.starts, 9);  // the guest has become the owner
     }
 
+    void move_waitsForTheOwnersExit_becauseThatTellsWhereTheLogEnds()
+    {
+        CoordinatorRig rig;
+        rig.warming = {'a'};
+        QVERIFY(rig.ask({.body = MovePartitionCommand{3, "a"}}).ok);
+        rig.world.runFor(2s);
+        rig.lingering = {'d'};
+        rig.warming.clear();
+        QCOMPARE(rig.countsAfter(2s), "2222");
+
+        rig.machines.at('d').kill(3);
+
+        QCOMPARE(rig.countsAfter(90ms), "3221");
+    }
+
     void move_ofAHungWorker_stopsIt()
     {
         CoordinatorRig rig;

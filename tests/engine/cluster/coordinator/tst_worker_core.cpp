@@ -60,6 +60,24 @@ private Q_SLOTS:
         QVERIFY(!worker.assignTo("a", 3) && !worker.assignTo("b", 2));
     }
 
+    void owner_exitsAtOnce_onlyIfTheTargetHasReceivedItsShards()
+    {
+        PartitionAssignment row{.owner = "a", .target = "b", .epoch = Epoch{2}};
+        SteppedWorker worker;
+        worker.ownUntil(WorkerStep::kLead);
+        QVERIFY(worker.assign(row));
+
+        row.live = true;
+        row.guests = {{"b"}};
+        QVERIFY(worker.assign(row));
+        SteppedWorker cancelled = worker;
+        row.live = false;
+
+        QVERIFY(!worker.assign(row));
+        row.target.clear();
+        QVERIFY(cancelled.assign(row));
+    }
+
     void restore_waitsForTheBrokerAndForARepair()
     {
         const Error lost{Errc::kGap, "lost", ErrorReason::kBrokerLoss};
