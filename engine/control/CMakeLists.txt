@@ -5,6 +5,7 @@ fs_add_module(engine_control_core
         control_core.cpp
         drain_watch.cpp
         drill_core.cpp
+        early_checkpoints.cpp
         end_core.cpp
         latency_figures.cpp
         message_gate.cpp

@@ -1,5 +1,6 @@
 #include "engine/control/control_core.h"
 
+#include "engine/control/early_checkpoints.h"
 #include "engine/control/plans/shard_pins.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/base/slow_pace.h"
@@ -81,31 +82,6 @@ void requestLastCheckpoints(const AssignmentState& assignment, Effects& effects)
     for (const auto& [id, owner] : assignment.shards)
         effects.send(nodeAddress(owner.node),
                      CheckpointNow{{id, owner.epoch}, CheckpointReason::kClose});
-}
-
-void requestEarlyCheckpoints(Instant now, const ControlView& view, const LoadTracker& loads,
-                             const OwnershipCore& ownership, ReplayGuard& guard, Effects& effects)
-{
-    const IntervalPolicySetting& policy = view.assignment.policy;
-    if (!isTargetPolicy(policy)) return;
-    std::map<NodeId, Nanos> recovery;
-    for (const auto& [id, away] : RecoveryForecast(view, loads, ownership).all(now)) {
-        Nanos& longest = recovery[view.owner(id)->node];
-        longest = std::max(longest, away.time);
-    }
-    std::vector<ReplayGuard::Shard> unsaved;
-    for (const auto& [id, owner] : view.assignment.shards) {
-        const CheckpointInfo* const newest = view.checkpoints.newest(id);
-        if (newest == nullptr || newest->n >= view.edge.of(id).lastN) continue;
-        if (owner.intervalOverrideMs > 0) continue;
-        unsaved.push_back({id, newest->id, loads.of(id).interval.ms * 1ms,
-                           toSeconds(recovery[owner.node]) / toSeconds(policy.backWithinMs * 1ms)});
-    }
-    for (const ShardId id : guard.step(now, unsaved)) {
-        const ShardAssignment& owner = *view.owner(id);
-        effects.send(nodeAddress(owner.node),
-                     CheckpointNow{{id, owner.epoch}, CheckpointReason::kInterval});
-    }
 }
 
 // CheckpointCore and RestoreCore both get a ScrubReply; this bit marks the ids of the latter.
@@ -366,7 +342,8 @@ void ControlCore::tick(Instant now, Nanos ran, const std::vector<NodePulse>& pul
     // The watch forecasts the recovery of every shard, only to warn.
     if (goesOn && (pace == 1 || ticks_.count % (10 * pace) == 0)) plans_.promise.step(now, effects);
     if (goesOn && options_.failover && ticks_.count % (10 * pace) == 0) {
-        requestEarlyCheckpoints(now, view_, loads_.tracker(), ownership_,
+        const RecoveryForecast forecast(view_, loads_.tracker(), ownership_);
+        requestEarlyCheckpoints(now, {view_, loads_.tracker(), forecast.all(now)},
                                 options_.failover->guard(), effects);
     }
     watchSink(now, effects);

@@ -133,8 +133,9 @@ double assignIntervals(const IntervalPolicySetting& policy, const NodeAhead& nod
     double replay = 0;
     for (BudgetShare& share : shares) {
         double seconds = std::max(forTarget, forOverhead) * share.weight;
-        if (forOverhead > forTarget)
-            share.limit = "a shorter interval would take too much of the node's time";
+        share.limit = forOverhead > forTarget
+                          ? "a shorter interval would take too much of the node's time"
+                          : "";
         if (share.weight <= 0 || seconds >= longest) {
             seconds = longest;
             share.limit = "this is the longest interval allowed";
@@ -221,14 +222,15 @@ void divideReplayBudget(const IntervalPolicySetting& policy, const NodeAhead& no
     addRereading({readers, shares.end()}, node.sourceRereading);
     addRereading(shares, node.logRereading);
     const double whole = replayBudgetOf(policy, node);
-    const double factor = node.failover > 0s ? ReplayGuard::kIntervalFactor : 1;
-    const double budget = factor * std::max(whole - overridden, whole / 2);
-    const double replay = assignIntervals(policy, node, budget, shares) / factor;
+    const double budget = std::max(whole - overridden, whole / 2);
+    const double replay = assignIntervals(policy, node, budget, shares);
     // As RecoveryForecast computes it.
     const double recovery =
         toSeconds(node.restoreTime) * (1 + std::min(node.load + node.rise, kBusiestLoad))
         + toSeconds(node.failover) + node.queued + overridden + replay;
     const bool isReachable = recovery <= policy.backWithinMs / 1000.0;
+    if (isReachable && node.failover > 0s)
+        assignIntervals(policy, node, ReplayGuard::kIntervalFactor * budget, shares);
     const IntervalCode code =
         isReachable ? IntervalCode::kRecoveryTarget : IntervalCode::kRecoveryTargetMissed;
     // Shards that share the rereading keep their common interval.

@@ -16,10 +16,10 @@ namespace foreshard {
 
 class ReplayGuard {
 public:
-    static constexpr double kIntervalFactor = 1.5;
+    static constexpr double kIntervalFactor = 1.8;
     // Of its interval, before which no shard is checkpointed. That bounds the extra checkpoints,
     // and leaves less replay than intervals without the factor.
-    static constexpr double kEarliestShare = 0.6;
+    static constexpr double kEarliestShare = 0.5;
 
     struct Shard {
         ShardId id;

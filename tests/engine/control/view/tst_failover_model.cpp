@@ -1,3 +1,5 @@
+#include "engine/common/model/scaling/recovery_target.h"
+#include "engine/control/early_checkpoints.h"
 #include "engine/control/view/failover_model.h"
 #include "tests/engine/control/control_stage.h"
 
@@ -20,6 +22,19 @@ struct FailoverStage : ControlStage {
     {
         restoreTimeAt(model, 0);
         return restoreTimeAt(model, 10'000);
+    }
+    // Of an hour in which only the node of kShard has this estimate.
+    std::vector<ShardId> earlyCheckpoints(Nanos estimate) const
+    {
+        const LoadTracker loads({});
+        ReplayGuard guard;
+        Effects effects;
+        for (const Instant now : {kNow, kNow + 1h})
+            requestEarlyCheckpoints(now, {view, loads, {{kShard, {estimate}}}}, guard, effects);
+        std::vector<ShardId> shards;
+        for (const CheckpointNow& request : sent<CheckpointNow>(effects))
+            shards.push_back(request.shard);
+        return shards;
     }
     void restore(RereadWork work, Nanos time)
     {
@@ -50,9 +65,27 @@ private Q_SLOTS:
     void checkpoint_comesEarlier_theCloserTheEstimateIsToTheTarget()
     {
         QCOMPARE(dueSeconds(0.7), std::vector<int>{});
-        QCOMPARE(dueSeconds(0.77), std::vector<int>{81});
-        QCOMPARE(dueSeconds(0.9), (std::vector<int>{61, 122}));
-        QCOMPARE(dueSeconds(50), (std::vector<int>{61, 122}));
+        QCOMPARE(dueSeconds(0.77), std::vector<int>{76});
+        QCOMPARE(dueSeconds(0.9), (std::vector<int>{51, 102}));
+        QCOMPARE(dueSeconds(50), (std::vector<int>{51, 102}));
+    }
+
+    void earlyCheckpoint_isRequested_onlyForUnsavedShardsOfTheEndangeredNode()
+    {
+        FailoverStage stage;
+        const std::vector<ShardId> none;
+        stage.heardEdge(10);
+        QCOMPARE(stage.earlyCheckpoints(4500ms), none);
+
+        stage.assignment.policy = targetPolicy(5000);
+        QCOMPARE(stage.earlyCheckpoints(4500ms), std::vector{kShard});
+        QCOMPARE(stage.earlyCheckpoints(3000ms), none);
+        stage.list(kShard, 10, 1);
+        QCOMPARE(stage.earlyCheckpoints(4500ms), none);
+        stage.heardEdge(11);
+        QCOMPARE(stage.earlyCheckpoints(4500ms), std::vector{kShard});
+        stage.assignment.shards.at(kShard).intervalOverrideMs = 60'000;
+        QCOMPARE(stage.earlyCheckpoints(4500ms), none);
     }
 
     void regularCheckpoint_postponesTheEarlyOne()
@@ -64,8 +97,8 @@ private Q_SLOTS:
         shards[0].newest = CheckpointId{2};
 
         QVERIFY(guard.step(kNow + 50s, shards).empty());
-        QVERIFY(guard.step(kNow + 100s, shards).empty());
-        QCOMPARE(guard.step(kNow + 120s, shards), std::vector<ShardId>{kShard});
+        QVERIFY(guard.step(kNow + 90s, shards).empty());
+        QCOMPARE(guard.step(kNow + 110s, shards), std::vector<ShardId>{kShard});
     }
 
     void rereading_beginsAtTheOldestCheckpoint()

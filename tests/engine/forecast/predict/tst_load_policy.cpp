@@ -188,8 +188,14 @@ void LoadPolicyTest::target_countsRereadingFromTheOldestCheckpoint()
     QVERIFY(source.ms < busy.ms && 10 * busy.ms < large.ms);
     QCOMPARE(idle.ms, large.ms);
     const double replayMs = 0.101 * source.ms + 0.05 * busy.ms + 0.011 * large.ms;
-    const double recoveryMs = 2000 + ReplayGuard::kEarliestShare * replayMs;
+    const double recoveryMs = 2000 + replayMs / ReplayGuard::kIntervalFactor;
     QVERIFY2(recoveryMs > 3000 && recoveryMs < 4500, qPrintable(QString::number(recoveryMs)));
+    QVERIFY(ReplayGuard::kEarliestShare * ReplayGuard::kIntervalFactor <= 1);
+
+    // No guard shortens the intervals of an unreachable target, so they are not lengthened.
+    policy.backWithinMs = 2000;
+    divideReplayBudget(policy, node, shards);
+    QVERIFY(!large.reachable && 0.101 * source.ms + 0.05 * busy.ms + 0.011 * large.ms <= 200);
 }
 
 void LoadPolicyTest::target_ofAnIdleSource_staysWithinItsRetention()
