@@ -6,6 +6,7 @@ FORESHARD_RATE of the rows, FORESHARD_DEMAND of the busy machine, and FORESHARD_
 import contextlib
 import json
 import random
+import resource
 import sqlite3
 import subprocess
 import threading
@@ -16,16 +17,17 @@ from cpu_group import CpuGroup
 from partitioned import NatsOrders, PartitionedTest
 from trials import asked, tell
 
-JOB = """CREATE TABLE t (buyer BIGINT, review TEXT) WITH (uri = '{uri}');
-CREATE TABLE buyers WITH (connector = 'sqlite', path = '{folder}/out.db');
-CREATE FUNCTION score(review TEXT) RETURNS BIGINT LANGUAGE lua AS $$
+SCORE = """CREATE FUNCTION score(review TEXT) RETURNS BIGINT LANGUAGE lua AS $$
     local hash = 0
     for i = 1, 100 * #review do hash = (hash * 31 + i) % 1000003 end
-    return hash $$;
+    return hash $$;"""
+JOB = """CREATE TABLE t (buyer BIGINT, review TEXT) WITH (uri = '{uri}');
+CREATE TABLE buyers WITH (connector = 'sqlite', path = '{folder}/out.db');
+{score}
 INSERT INTO buyers SELECT buyer, count(*) AS n, max(score(review)) AS best FROM t GROUP BY buyer;"""
 # Half of the rows belong to one buyer, and nine tenths to the buyers of one input partition.
 BUYERS, WEIGHTS = [0, 3, 6, 9, 12, 15, 18, 1, 2], [50, 12, 8, 6, 5, 5, 4, 5, 5]
-SHORT_REVIEW = 40
+BUSY_SHARE, SHORT_REVIEW = 0.9, 40
 CAUGHT_UP_SECONDS, BEHIND_SECONDS = 1, 5
 
 
@@ -35,9 +37,10 @@ class Balance(PartitionedTest):
     def begin(self, is_announced=False, **settings):
         self.orders, self.sent, self.length = NatsOrders(self), [], SHORT_REVIEW
         self.rate, self.peak_lag, hosts = asked("RATE", 400), 0, self.hosts(3)
+        length = self.overloading_length()
         groups = [CpuGroup(self, host.name) for host in hosts]
         self.start_cluster(roles=("edge",) * 3, hosts=hosts, shards=None,
-                           query=JOB.format(uri=self.orders.uri, folder=self.folder),
+                           query=JOB.format(uri=self.orders.uri, folder=self.folder, score=SCORE),
                            predictor=asked("PREDICTOR", "") or None, **settings)
         for machine, group in zip(self.machines, groups):
             for pid in subprocess.check_output(["pgrep", "-f", f"{machine.data}[ /]"]).split():
@@ -47,7 +50,7 @@ class Balance(PartitionedTest):
         self.sender.start()
         self.addCleanup(self.stop_input)
         time.sleep(25)
-        self.raise_cost(is_announced)
+        self.raise_cost(length, is_announced)
 
     def send(self):
         chance, due = random.Random(1), time.monotonic()
@@ -64,19 +67,27 @@ class Balance(PartitionedTest):
         self.rate = 0
         self.sender.join()
 
-    def raise_cost(self, is_announced):
-        """The rate stays, and the function alone needs more than the busy machine has."""
-        loads = []
-        for _ in range(4):
-            loads.append(sum(one["actual"] for one in self.running()["shards"]
-                             if one["stage"] == 1 and one["id"] < 1_000_000))
-            time.sleep(1)
+    def overloading_length(self):
+        """The reviews for which the function alone needs more than the busy machine has."""
+        rows, long_review, seconds = 200, 10_000, []
+        for length in SHORT_REVIEW, long_review:
+            self.append(f"{length}.jsonl", *[json.dumps({"review": "x" * length})] * rows)
+            before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
+            self.call("run", "--data", f"cost-{length}", "--until-end", "--predictor", "off",
+                      "--query", f"CREATE TABLE t (review TEXT) WITH (path = '{length}.jsonl');"
+                      f"{SCORE} SELECT max(score(review)) AS best FROM t")
+            seconds.append(resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before)
+        per_character = (seconds[1] - seconds[0]) / rows / (long_review - SHORT_REVIEW)
+        busy_rate = self.rate * BUSY_SHARE
+        return round(asked("DEMAND", 1.15) * asked("CORES", 0.5) / busy_rate / per_character)
+
+    def raise_cost(self, length, is_announced):
         self.report("short reviews")
-        factor = asked("DEMAND", 1.15) * len(loads) / sum(loads)
+        factor = length / SHORT_REVIEW
         if is_announced:
             self.leader().ctl("expect", f"{factor:.1f}x", "--in", "20s", "--for", "10m")
             time.sleep(20)
-        self.length = round(SHORT_REVIEW * factor)
+        self.length = length
         self.peak_lag = 0
         tell(f"the reviews grow from {SHORT_REVIEW} to {self.length} characters")
 
