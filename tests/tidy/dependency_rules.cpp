@@ -149,6 +149,7 @@ const std::vector<LibraryHome>& libraryHomes()
           "engine/connectors/parquet/parquet_store.cpp",
           "engine/connectors/sink/real/", "engine/job/directory/resink.cpp", "engine/query/lookup/",
           "engine/query/pipeline/data_type.cpp", "engine/server/",
+          "engine/common/base/per_thread.h",
           "engine/connectors/drivers/", "engine/connectors/postgres/", "app/", "tests/"}},
         {"files",
          {"fstream>", "filesystem>", "fcntl.h>", "unistd.h>", "sys/"},

@@ -28,6 +28,7 @@ Result<AskModel> startModel(const TorchForecaster::Options& options, VerifiedMod
         FS_TRY_STATUS(checkAnswers(files.manifest, options.modelPath, ask));
         return ask;
     }
+    const std::shared_ptr<void> kept = options.whileOpening ? options.whileOpening() : nullptr;
     FS_TRY(const TorchModule module, TorchModule::open(options.modulePaths));
     FS_TRY(TorchModel model, module.loadVerified(files.manifest, options.modelPath, files.bytes));
     const auto shared = std::make_shared<TorchModel>(std::move(model));
@@ -95,10 +96,7 @@ Status TorchForecaster::load()
     auto files = readModel(disk_, options_.modelPath, options_.keys);
     if (!files.ok()) return files.error();
     const std::string title = files->title();
-    const auto work = std::make_shared<Work>(
-        Work{{options_.modelPath, options_.modulePaths, nullptr, options_.cage, {}},
-             std::move(files).value(),
-             AskModel()});
+    const auto work = std::make_shared<Work>(Work{options_, std::move(files).value(), AskModel()});
     FS_TRY_STATUS(run([work] { work->ask = startModel(work->options, std::move(work->files)); },
                       kLoadPatience));
     FS_TRY(ask_, std::move(work->ask));

@@ -27,6 +27,8 @@ public:
         AskCage cage{};
         // Not empty: a model that is not the shipped one must be signed by one of them.
         std::vector<SigningKey> keys{};
+        // Its result is kept while the module is opened, which holds the dynamic loader's locks.
+        std::function<std::shared_ptr<void>()> whileOpening{};
     };
 
     // `disk` must outlive it.

@@ -2,6 +2,7 @@
 // What the operators have in common that keep SortedItems of a key. Their fixed part begins with
 // the stream time that the key waits for. Records only ever bring that forward, and onTime() finds
 // the next one: so a busy key does not set a timer with each record. Pure.
+#include "engine/common/base/per_thread.h"
 #include "engine/common/model/job.h"
 #include "engine/query/operator/sorted_items.h"
 
@@ -59,7 +60,7 @@ protected:
     // An empty row whose memory is reused: valid until this thread asks again.
     static std::vector<Cell>& scratchRow()
     {
-        thread_local std::vector<Cell> row;
+        auto& row = perThread<std::vector<Cell>, struct ScratchRow>();
         row.clear();
         return row;
     }

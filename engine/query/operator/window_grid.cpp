@@ -1,5 +1,6 @@
 #include "engine/query/operator/window_grid.h"
 
+#include "engine/common/base/per_thread.h"
 #include "engine/common/model/time_zone.h"
 
 namespace foreshard {
@@ -66,7 +67,7 @@ WindowGrid::WindowGrid(std::int64_t sizeMs, std::int64_t everyMs, const WindowAl
 WindowPlace WindowGrid::calendarPlaceOf(std::int64_t ms) const
 {
     // Consecutive records are usually in the same pane, and zone lookups are expensive.
-    thread_local std::shared_ptr<const Calendar> cachedFor;
+    auto& cachedFor = perThread<std::shared_ptr<const Calendar>, WindowGrid>();
     thread_local WindowPlace cached;
     thread_local std::int64_t paneEnd = 0;
     if (cachedFor == calendar_ && ms >= cached.pane && ms < paneEnd) return cached;

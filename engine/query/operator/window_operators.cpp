@@ -1,4 +1,5 @@
 // Tumbling, sliding and session windows over event time, with any aggregates inside.
+#include "engine/common/base/per_thread.h"
 #include "engine/query/operator/aggregate_operator.h"
 #include "engine/query/operator/item_operator.h"
 #include "engine/query/state/keyed_frame.h"
@@ -159,7 +160,7 @@ private:
         const std::size_t first = panes.from(start);
         const std::size_t last = panes.from(end);
         if (last == first + 1) return out.put(mark, rowOf(start, end, aggregatesOf(panes, first)));
-        thread_local Bytes fixed;
+        auto& fixed = perThread<Bytes, struct WindowSum>();
         fixed = inner_.initial();
         std::unique_ptr<Bytes> rest;
         const KeyState sum(fixed.data(), rest);

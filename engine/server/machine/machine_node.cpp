@@ -33,8 +33,6 @@ Result<std::unique_ptr<MachineNode>> MachineNode::open(PosixDisk& disk, Random& 
     FS_TRY_STATUS(disk.createDirectories(data.deadLetters()));
     FS_TRY(node->witness_, MappedWitness::open(data.witness(), random.next() | 1U));
     node->marks_ = node->witness_->marks();
-    // The first call takes the loader's lock, which LibTorch holds for seconds while it is loaded.
-    node->strand_.post([] { CrashHandler::watchThisThread(nullptr); });
     return node;
 }
 

@@ -22,6 +22,7 @@ fs_add_module(engine_env_real
         side_thread.cpp
         strand_thread.cpp
         system_random.cpp
+        thread_reserve.cpp
         whole_file.cpp
         worker_pool.cpp
         write_times.cpp

@@ -1,5 +1,6 @@
 #include "engine/common/env/real/crash_handler.h"
 
+#include "engine/common/base/per_thread.h"
 #include "engine/common/env/real/environment.h"
 
 #include <array>
@@ -153,8 +154,7 @@ void CrashHandler::install(const std::string& noRestart)
 
 void CrashHandler::watchThisThread(WitnessSlot* slot)
 {
-    static thread_local AlternateStack stack;
-    static_cast<void>(stack);
+    perThread<AlternateStack, CrashHandler>();
     watched = slot;
 }
 

@@ -1,5 +1,7 @@
 #include "engine/common/env/real/helper_thread.h"
 
+#include "engine/common/env/real/thread_reserve.h"
+
 #include <csignal>
 #include <pthread.h>
 #include <utility>
@@ -14,6 +16,11 @@ void nameThisThread(const std::string& name)
 
 std::thread startHelperThread(const std::string& name, std::function<void()> body)
 {
+    std::function<void()> named = [name, body = std::move(body)] {
+        nameThisThread(name);
+        body();
+    };
+    if (std::thread reserved = ThreadReserve::run(named); reserved.joinable()) return reserved;
     sigset_t blocked;
     sigset_t before;
     sigfillset(&blocked);
@@ -22,10 +29,7 @@ std::thread startHelperThread(const std::string& name, std::function<void()> bod
         sigdelset(&blocked, fault);
     pthread_sigmask(SIG_SETMASK, &blocked, &before);  // a new thread inherits the mask
     try {
-        std::thread thread([name, body = std::move(body)] {
-            nameThisThread(name);
-            body();
-        });
+        std::thread thread(std::move(named));
         pthread_sigmask(SIG_SETMASK, &before, nullptr);
         return thread;
     } catch (...) {

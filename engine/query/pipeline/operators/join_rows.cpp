@@ -1,5 +1,7 @@
 #include "engine/query/pipeline/operators/join_rows.h"
 
+#include "engine/common/base/per_thread.h"
+
 #include <array>
 
 namespace foreshard::sql {
@@ -13,7 +15,7 @@ constexpr std::size_t kBucketRowsMax = 64;
 // Valid until this thread asks again.
 BytesView joinPageKey(BytesView headKey, std::uint32_t number)
 {
-    thread_local Bytes key;
+    auto& key = perThread<Bytes, struct JoinPageKey>();
     key.assign(headKey)[kSlotPrefixBytes] += JoinRows::kPageTag;
     appendNumber(key, number);
     return key;

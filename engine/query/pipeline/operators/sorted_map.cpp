@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/operators/sorted_map.h"
 
+#include "engine/common/base/per_thread.h"
 #include "engine/query/pipeline/packed_row.h"
 
 #include <array>
@@ -70,7 +71,7 @@ MapItem splitPoint(const KeyEntry& node)
 // Valid until this thread asks again.
 BytesView nodeKey(BytesView rootKey, BytesView id)
 {
-    thread_local Bytes key;
+    auto& key = perThread<Bytes, struct SortedNodeKey>();
     ++key.assign(rootKey).append(id)[kSlotPrefixBytes];
     return key;
 }
