@@ -5,6 +5,8 @@
 #include "engine/connectors/sink/sink_uri.h"
 #include "engine/job/edit/job_edit.h"
 
+#include <memory>
+
 namespace foreshard {
 
 enum class OutputOrigin : std::uint8_t {

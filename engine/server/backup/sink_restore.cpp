@@ -115,11 +115,12 @@ Result<std::shared_ptr<SavedJob>> SinkRestore::jobToRestore()
     if (plan_.renumberings.empty()) return job_;
     FS_TRY(const PartitionCopy folder, temporaryFolder(kNoPartition));
     temporary_ = folder.temporary;
-    FS_TRY_STATUS(writeBackup(folder.path, job_->partitions, job_->sinkStream, [&]() -> Status {
+    const auto writePartitions = [&]() -> Status {
         for (std::uint32_t i = 0; i < job_->folders.size(); ++i)
             FS_TRY_STATUS(writeRenumbered(i, backupPartition(folder.path, i)));
         return {};
-    }));
+    };
+    FS_TRY_STATUS(writeBackup(folder.path, job_->partitions, job_->sinkStream, writePartitions));
     FS_TRY(SavedJob copy, SavedJob::open(folder.path));
     copy.renumberedStages = plan_.renumberedStages;
     return std::make_shared<SavedJob>(std::move(copy));

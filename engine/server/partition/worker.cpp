@@ -298,13 +298,14 @@ private:
             engine.edge.batchBytes = restore_.watch().limitBatch(engine.edge.batchBytes);
         }
         engine.control.member = &controlLog();
-        FS_TRY_STATUS(EngineHost::runOn(control, [&]() -> Status {
+        const auto startLog = [&]() -> Status {
             if (log == nullptr)
                 return owner_.localLog.start(control, folder(), engine.control.keepCheckpoints);
             FS_TRY_STATUS(log->start(control, [this](const Error& error) { fail(error); }));
             if (rules_.dividesJob) engine.control.failover = restore_.makeFailoverModel(engine);
             return {};
-        }));
+        };
+        FS_TRY_STATUS(EngineHost::runOn(control, startLog));
         for (const auto& service : owner_.services)
             FS_TRY_STATUS(service->complete(control, engine));
         return {};
