@@ -37,11 +37,12 @@ class RecoveryTarget(PartitionedTest):
         status = self.running(
             lambda status: any(shard["interval_ms"] >= 10_000 for shard in status["shards"]))
         self.assertEqual(status["policy"], "target:5s")
-        self.assertNotIn("MISSED", self.leader().ctl("status").stdout)
+        self.assertIn("the recovery target of 5 s is met", self.leader().ctl("status").stdout)
 
         self.leader().ctl("policy", "target:1s")
 
-        self.wait_for(lambda: "RECOVERY TARGET MISSED" in self.leader().ctl("status").stdout)
+        self.wait_for(lambda: "RECOVERY TARGET MISSED: the target is 1 s: detecting the loss"
+                      in self.leader().ctl("status").stdout)
 
     def test_an_unchanged_shard_uploads_no_state_and_still_recovers(self):
         self.orders = NatsOrders(self, inputs=2)

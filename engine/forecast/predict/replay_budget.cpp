@@ -183,6 +183,11 @@ bool isClearlyHigher(double load, double other) { return load > 1.25 * other + 0
 // A reason is not renewed for smaller changes, so more digits would soon be wrong.
 std::string quotedLoadText(double load) { return load < 0.01 ? "<1 %" : loadShareText(load); }
 
+std::string targetText(const IntervalPolicySetting& policy)
+{
+    return "recovery target " + budgetSecondsText(policy.backWithinMs / 1000.0);
+}
+
 std::string budgetReason(const IntervalPolicySetting& policy, const NodeAhead& node,
                          double medianLoad, const BudgetShare& share, bool isReachable)
 {
@@ -194,9 +199,9 @@ std::string budgetReason(const IntervalPolicySetting& policy, const NodeAhead& n
     if (*share.limit != '\0') ahead += std::string("; ") + share.limit;
     if (*share.limit == '\0' && isClearlyHigher(node.load + node.rise, medianLoad))
         ahead += "; planned for up to " + loadShareText(node.load + node.rise);
-    if (isReachable) return "recovery target " + budgetSecondsText(target) + ": " + ahead;
+    if (isReachable) return targetText(policy) + ": " + ahead;
     const double restore = toSeconds(node.failover + node.restoreTime);
-    return "recovery target " + budgetSecondsText(target) + " cannot be met: " + ahead
+    return targetText(policy) + " cannot be met: " + ahead
            + (restore > kPlannedShare * target
                   ? ": failure detection and loading alone take " + budgetSecondsText(restore)
                   : ": move or split shards, or add nodes");
@@ -237,10 +242,12 @@ void divideReplayBudget(const IntervalPolicySetting& policy, const NodeAhead& no
     if (node.logRereading <= 0) orderByLoad(shares);
     keepCloseIntervals(shares, code, node.longest);
     if (node.logRereading <= 0) orderByLoad(shares);
+    const std::string target = targetText(policy);
     for (const BudgetShare& share : shares) {
         IntervalDecision& decision = *share.shard->inForce;
         const bool isOutdated = isClearlyHigher(medianLoad, decision.quotedLoad)
-                                || isClearlyHigher(decision.quotedLoad, medianLoad);
+                                || isClearlyHigher(decision.quotedLoad, medianLoad)
+                                || !decision.reason.starts_with(target);
         if (decision.ms == share.ms && decision.code == code && !isOutdated) continue;
         decision = {share.ms, budgetReason(policy, node, medianLoad, share, isReachable),
                     isReachable, code, medianLoad};

@@ -1,6 +1,7 @@
 #include "engine/server/report/partition_report.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/scaling/failover_times.h"
 #include "engine/common/model/scaling/recovery_target.h"
 #include "engine/server/report/capacity_report.h"
 #include "engine/server/report/machine_report.h"
@@ -90,28 +91,38 @@ std::string replicationLine(const ClusterSnapshot& snapshot)
            + (least == 1 ? ": the broker has only one copy\n" : "\n");
 }
 
-std::string partitionedStatusText(const ClusterSnapshot& snapshot)
+static std::string recoveryLines(const ClusterSnapshot& snapshot)
 {
     std::int64_t longestMs = 0;
     for (const PartitionSnapshot& one : snapshot.partitions)
         longestMs = std::max(longestMs, one.recoveryEstimateMs);
-    std::string recovery =
-        longestMs == 0 ? ""
-                       : line("the loss of a machine would pause its partitions for up to %.1f s\n",
-                              static_cast<double>(longestMs) / 1000);
-    if (isTargetPolicy(snapshot.policy) && longestMs > snapshot.policy.backWithinMs)
-        recovery += line(
-            "RECOVERY TARGET MISSED: it is %.1f s: set standby = \"all\", add partitions and "
-            "machines, "
-            "or raise it with `ctl policy target:TIME`\n",
-            snapshot.policy.backWithinMs / 1000.0);
+    if (longestMs == 0) return {};
+    const std::string pause =
+        line("the loss of a machine would pause its partitions for up to %.1f s\n",
+             static_cast<double>(longestMs) / 1000);
+    if (!isTargetPolicy(snapshot.policy)) return pause;
+    const std::int64_t targetMs = snapshot.policy.backWithinMs;
+    const double target = static_cast<double>(targetMs) / 1000;
+    if (longestMs <= targetMs) return pause + line("the recovery target of %g s is met\n", target);
+    return pause
+           + line("RECOVERY TARGET MISSED: the target is %g s: %s with `ctl policy target:TIME`\n",
+                  target,
+                  targetMs <= kMachineLossMs + kWorkerStartMs
+                      ? "detecting the loss and starting a worker already take longer: raise it"
+                      : "add partitions and machines, set standby = \"all\" if the machines have "
+                        "different hosts, or raise it");
+}
+
+std::string partitionedStatusText(const ClusterSnapshot& snapshot)
+{
     const std::string& gate = snapshot.predictor.gate;
     const IntervalGain& gain = snapshot.intervalGain;
     const std::string forecasts = (gate.empty() ? "" : "\npredictor: " + gate)
                                   + (gain.isKnown() ? "\nintervals: " + describe(gain) : "")
                                   + capacitySummary(snapshot.capacity);
     return summaryLine(snapshot) + forecasts + "\n\n" + machinesTable(snapshot)
-           + replicationLine(snapshot) + recovery + '\n' + partitionLines(snapshot);
+           + replicationLine(snapshot) + recoveryLines(snapshot)
+           + line("balancing: %s\n\n", nameOf(snapshot.balance)) + partitionLines(snapshot);
 }
 
 }  // namespace foreshard

@@ -315,8 +315,8 @@ PartitionSnapshot CoordinatorView::describe(std::uint32_t partition) const
             return one.second.machine.is(MachineRole::kNode) && !isLost(one.first)
                    && !isLeaving(one.second);
         };
-        // A new table waits for the machines' first reports.
-        if (!row.owner.empty() || std::ranges::none_of(hosts_, mayTakeIt))
+        // Otherwise a failover is being committed, or a new table waits for the first reports.
+        if (std::ranges::none_of(hosts_, mayTakeIt))
             row.problem = "no machine is available: start or add a machine with the role node";
     } else if (!row.target.empty()) {
         row.state = PartitionState::kMoving;

@@ -192,6 +192,10 @@ void LoadPolicyTest::target_countsRereadingFromTheOldestCheckpoint()
     QVERIFY2(recoveryMs > 3000 && recoveryMs < 4500, qPrintable(QString::number(recoveryMs)));
     QVERIFY(ReplayGuard::kEarliestShare * ReplayGuard::kIntervalFactor <= 1);
 
+    policy.backWithinMs = 5010;
+    divideReplayBudget(policy, node, shards);
+    QVERIFY(large.reason.starts_with("recovery target 5.01 s"));
+
     // No guard shortens the intervals of an unreachable target, so they are not lengthened.
     policy.backWithinMs = 2000;
     divideReplayBudget(policy, node, shards);
