@@ -15,6 +15,29 @@ constexpr std::uint64_t kRestartTicks = 100;
 constexpr std::size_t kShardsMax = 65'536;
 constexpr std::uint32_t kShardNumbersOfAClient = 1'000'000;
 
+// The model would take more processor time than such shards do. Records that no node has measured
+// yet may be expensive.
+bool isNearlyIdle(const std::vector<ShardTick>& shards)
+{
+    constexpr double kNearlyIdleLoad = 0.1 * kOneNode;  // within a tick, which may have a batch
+    double load = 0;
+    bool hasRecords = false;
+    for (const ShardTick& tick : shards) {
+        load += static_cast<double>(tick.actual) + tick.backlog;
+        hasRecords = hasRecords || tick.records > 0;
+    }
+    return !hasRecords || (load > 0 && load < kNearlyIdleLoad);
+}
+
+// A reply has a forecast for each shard and horizon.
+bool isAbout(const PredictReply& reply, const std::vector<ShardId>& shards, std::uint32_t first)
+{
+    std::set<ShardId> answered;
+    for (const LoadForecast& load : reply.loads)
+        answered.insert(ShardId{load.shard.value + first});
+    return answered == std::set(shards.begin(), shards.end());
+}
+
 }  // namespace
 
 PredictorService::PredictorService(Env env, std::unique_ptr<ForecastModel> model, Options options)
@@ -87,11 +110,9 @@ PredictorService::Client* PredictorService::observe(const ClientKey& key, Predic
     // Doubled or overtaken: its ticks are in or too late.
     if (request.tick <= client->lastTick) return client;
     client->lastTick = request.tick;
-    ++client->idleTicks;
-    for (const ShardTick& tick : request.shards) {
+    for (const ShardTick& tick : request.shards)
         client->features.push(tick);
-        if (tick.records > 0) client->idleTicks = 0;
-    }
+    client->idleTicks = isNearlyIdle(request.shards) ? client->idleTicks + 1 : 0;
     if (client->round == round_) endRound();
     client->round = round_;
     roundTicks_.insert(roundTicks_.end(), request.shards.begin(), request.shards.end());
@@ -116,14 +137,12 @@ PredictReply PredictorService::answer(Client& client, const PredictRequest& requ
     std::vector<ShardId> shards;
     for (const ShardTick& tick : request.shards)
         shards.push_back(tick.shard);
-    // The forecast of an idle job hardly changes.
+    // The forecast of a nearly idle job hardly changes.
     constexpr std::uint64_t kIdleTicks = 20;
-    constexpr std::uint64_t kIdleEvery = 8;
+    constexpr std::uint64_t kIdleEvery = 5;
     if (client.idleTicks > kIdleTicks && client.idleTicks % kIdleEvery != 0
         && client.idleReply.model == reply.model
-        && std::ranges::equal(client.idleReply.loads, shards, {}, [&](const LoadForecast& load) {
-               return ShardId{load.shard.value + client.firstShard};
-           })) {
+        && isAbout(client.idleReply, shards, client.firstShard)) {
         client.idleReply.tick = request.tick;
         return client.idleReply;
     }

@@ -34,7 +34,7 @@ namespace foreshard {
 namespace {
 
 constexpr std::uint32_t kShardsOfAPartition = 2;
-constexpr Nanos kDefaultLatencyBudget = 250ms;
+constexpr Nanos kDefaultLatencyBudget = 300ms;
 
 Error needsOnePartition(const std::string& what, const std::string& cause,
                         const std::string& advice)

@@ -11,6 +11,7 @@ namespace {
 struct Script {
     bool loads = true;
     bool predicts = true;
+    std::uint8_t horizons = 1;
     int asked = 0;
 };
 
@@ -31,7 +32,8 @@ public:
         std::vector<LoadForecast> loads;
         for (const ShardId shard : shards) {
             const auto load = static_cast<Ppm>(features.last(shard));
-            loads.push_back({.shard = shard, .p10 = load, .p50 = load, .p90 = load});
+            for (std::uint8_t horizon = 0; horizon < script_.horizons; ++horizon)
+                loads.push_back({shard, load, load, load, horizon});
         }
         return loads;
     }
@@ -49,11 +51,11 @@ struct Fixture {
     PredictorService service{
         Env{strand, disk, network, random}, std::make_unique<ScriptedModel>(script), {}};
 
-    PredictReply ask(std::uint64_t tick, Ppm load)
+    PredictReply ask(std::uint64_t tick, Ppm load, std::uint32_t records = 0)
     {
         PredictRequest request;
         request.tick = tick;
-        request.shards = {{.shard = ShardId{2}, .actual = load}};
+        request.shards = {{.shard = ShardId{2}, .records = records, .actual = load}};
         network.deliver("control", encode(request));
         const auto message = decode(network.sent.back());
         return std::get<PredictReply>(message.value());
@@ -80,7 +82,23 @@ private Q_SLOTS:
     void garbage_isDroppedWithoutAnAnswer();
     void partitions_haveTheirOwnHistoryAndGetOnlyTheNewestAnswer();
     void client_beyondTheLimit_isNotAnswered();
+    void nearlyIdleJob_runsTheModelRarely_untilItsLoadRises();
 };
+
+void PredictorServiceTest::nearlyIdleJob_runsTheModelRarely_untilItsLoadRises()
+{
+    Fixture f;
+    f.script.horizons = 3;
+    QVERIFY(f.service.start().ok());
+    f.strand.runAll();
+    std::uint64_t tick = 0;
+    while (tick < 70)
+        QCOMPARE(f.ask(++tick, 20'000, 50).loads.size(), std::size_t{3});
+    QCOMPARE(f.script.asked, 20 + 10);
+
+    for (const Ppm load : {300'000, 400'000})
+        QCOMPARE(f.ask(++tick, load, 50).loads.at(0).p50, load);
+}
 
 void PredictorServiceTest::partitions_haveTheirOwnHistoryAndGetOnlyTheNewestAnswer()
 {
