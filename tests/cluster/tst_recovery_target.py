@@ -54,6 +54,8 @@ class RecoveryTarget(PartitionedTest):
 
         def checkpoints():
             return {one["id"]: one["last_checkpoint"] for one in self.running()["shards"]}
+        # `results` reads the partition logs, so the status may not show any row yet.
+        self.wait_for(lambda: any(one and one["keys"] > 10 for one in checkpoints().values()))
         self.running(lambda status: status["shards"] and all(
             (one["last_checkpoint"] or {}).get("n") == one["applied_n"] for one in status["shards"]
             if one["applied_n"]))
