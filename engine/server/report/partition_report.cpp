@@ -97,9 +97,8 @@ static std::string recoveryLines(const ClusterSnapshot& snapshot)
     for (const PartitionSnapshot& one : snapshot.partitions)
         longestMs = std::max(longestMs, one.recoveryEstimateMs);
     if (longestMs == 0) return {};
-    const std::string pause =
-        line("the loss of a machine would pause its partitions for up to %.1f s\n",
-             static_cast<double>(longestMs) / 1000);
+    std::string pause = line("the loss of a machine would pause its partitions for up to %.1f s\n",
+                             static_cast<double>(longestMs) / 1000);
     if (!isTargetPolicy(snapshot.policy)) return pause;
     const std::int64_t targetMs = snapshot.policy.backWithinMs;
     const double target = static_cast<double>(targetMs) / 1000;
