@@ -54,20 +54,24 @@ class RecoveryTarget(PartitionedTest):
 
         def checkpoints():
             return {one["id"]: one["last_checkpoint"] for one in self.running()["shards"]}
-        # `results` reads the partition logs, so the status may not show any row yet.
-        self.wait_for(lambda: any(one and one["keys"] > 10 for one in checkpoints().values()))
-        self.running(lambda status: status["shards"] and all(
-            (one["last_checkpoint"] or {}).get("n") == one["applied_n"] for one in status["shards"]
-            if one["applied_n"]))
-        before = {shard: one for shard, one in checkpoints().items() if one and one["keys"] > 10}
+
+        def used(status):
+            """A shard's newest checkpoint may already be an empty one."""
+            return [one for one in status["shards"] if one["records_applied"] > 10]
+        status = self.running(
+            lambda status: sum(one["records_applied"] for one in used(status)) >= 1000 and all(
+                (one["last_checkpoint"] or {}).get("n") == one["applied_n"]
+                for one in status["shards"] if one["applied_n"]))
+        before = {one["id"]: one["last_checkpoint"] for one in used(status)}
         self.assertTrue(before)
         self.machines[1].end()
         self.running()
 
         for shard, old in before.items():
-            self.wait_for(lambda shard=shard, old=old: (
+            least = old["id"] + 1 if old["keys"] else old["id"]  # an empty one is not repeated
+            self.wait_for(lambda shard=shard, least=least: (
                 self.leader().ctl("checkpoint", shard, check=False)
-                and checkpoints().get(shard, old)["id"] > old["id"]))
+                and (checkpoints().get(shard) or {"id": 0})["id"] >= least))
             self.assertEqual(checkpoints()[shard]["keys"], 0)
         self.orders.send(1)
         self.assert_results("c\n501\n")
