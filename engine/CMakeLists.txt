@@ -13,7 +13,7 @@ set(FORESHARD_ENGINE_FOLDERS
         query/lookup query/operator query/pipeline query/pipeline/operators query/pipeline/scalar
         query/pipeline/stage query/pipeline/steps query/pipeline/table query/sql query/state
     forecast/capacity forecast/capacity/forecast forecast/capacity/study forecast/predict
-        forecast/predict/capacity forecast/predict/torch forecast/predict/training
+        forecast/predict/capacity forecast/predict/torch forecast/predict/training forecast/warnings
     dataflow/delivery dataflow/edge dataflow/node dataflow/sharding dataflow/shuffle
     control
     cluster/etcd cluster/history

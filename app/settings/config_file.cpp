@@ -105,7 +105,7 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
         places_[key] = place;
         said += " " + key + "=";
         for (const std::string& text : value.texts)
-            said += (said.back() == '=' ? "" : ",") + text;
+            said += (said.back() == '=' ? "" : ",") + (key == "alert-to" ? "(secret)" : text);
         entries.push_back(std::move(item));
     }
     if (!ofSources.inputs.empty()) entries.push_back(ofSources);

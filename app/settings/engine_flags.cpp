@@ -153,6 +153,15 @@ void addAutoscaleOptions(CLI::App& command, AutoscaleWords& words)
     addWaitTargetOptions(command, words);
 }
 
+void addAlertOptions(CLI::App& command, AlertWords& words)
+{
+    addOption(command, "--alert-to URL|exec:COMMAND", words.target,
+              "webhook or command that is notified when an incident begins, changes or ends");
+    addOption(command, "--alert-lag TIME", words.lag, "lag that raises an alert (default: 10s)");
+    addOption(command, "--alert-name NAME", words.name,
+              "name of the job in notifications (default: that of its directory or cluster)");
+}
+
 std::string bytesOfSize(const std::string& size)
 {
     std::string bytes = size;
@@ -242,12 +251,13 @@ void addEngineOptions(CLI::App& command, RunWords& words)
         ->check(CLI::Range(1U, kSlotCount));
     addMemberOptions(command, words);
     addAutoscaleOptions(command, words.autoscale);
+    addAlertOptions(command, words.alerts);
     addOption(command, "--policy target:TIME|promise|promise:LIMITS|classes|fixed:MS", words.policy,
               "checkpoint interval policy (default: the recovery target target:1s, or target:5s "
               "with partitions)");
     addOption(command, "--latency-budget TIME", words.latencyBudget,
               "the longest that a SQL job's rows wait in Kafka or NATS to share a batch (default: "
-              "250ms with partitions, otherwise 0)");
+              "300ms with partitions, otherwise 0)");
     addOption(command, "--routing keyed|class", words.routing,
               "route records to shards by key hash or by load class (default: keyed)");
     addOption(command, "--rate N|max", words.rate, "records per second (max)");

@@ -76,6 +76,7 @@ fs_add_module(engine_control_core
         view/stage_meter.cpp
         view/stage_probes.cpp
         view/tail_collector.cpp
+        view/work_meter.cpp
     DEPENDS fs_engine_capacity fs_engine_control_log fs_engine_predict)
 # How it meets the world.
 fs_add_module(engine_control

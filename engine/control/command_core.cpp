@@ -78,6 +78,9 @@ void CommandCore::take(Instant now, const std::string& from, const Command& comm
             [&](const JobVersionsCommand&) { needsCluster("list the versions"); },
             [&](const MachineLogCommand&) { needsCluster("read a log"); },
             [&](const InvitationCommand&) { needsCluster("invite a client"); },
+            [&](const TestAlertCommand&) {
+                answered(Error{Errc::kInvalid, "a partition sends no alerts: remove --partition"});
+            },
             [&](const BalanceCommand& m) { balance(from, command, m.mode, effects); },
             [&](const auto&) { plan(now, from, command, effects); },
         },

@@ -108,6 +108,16 @@ Bytes logReply(const std::string& client, const Command& command, const ControlO
     return encode(reply);
 }
 
+// The network outlives the sender of alerts.
+void sendTestAlert(Network& network, const std::string& client, const Command& command,
+                   const ControlOptions& options)
+{
+    const auto reply = [&network, client, command](const Result<std::string>& outcome) {
+        network.send("control", client, encode(replyWith(command, outcome)));
+    };
+    command.dryRun ? reply(std::string(kTestAlertDryRun)) : options.testAlert(reply);
+}
+
 }  // namespace
 
 ControlDriver::ControlDriver(Env& env, NodeSupervisor& supervisor, ControlOptions options)
@@ -284,6 +294,8 @@ void ControlDriver::take(const std::string& from, const std::string& to, const B
             if (options_.onCommand) options_.onCommand(*command, wall);
             if (options_.readLog && std::holds_alternative<MachineLogCommand>(command->body))
                 return env_.network.send("control", from, logReply(from, *command, options_));
+            if (options_.testAlert && std::holds_alternative<TestAlertCommand>(command->body))
+                return sendTestAlert(env_.network, from, *command, options_);
             if (cluster_ && state_ == EngineState::kRunning && cluster_->take(from, *command))
                 return;
         }

@@ -133,6 +133,13 @@ struct ControlOptions {
     // Of an engine in one process. Neither may block.
     std::function<MachineUsage()> usage = {};
     std::function<Bytes(const MachineLogCommand&)> readLog = {};
+    // The diagnosis of an engine in one process. None may block.
+    std::function<Diagnosis()> diagnosis = {};
+    std::function<void(const LoadSeries&)> onLoadHistory = {};  // see LoadArchive
+    // Calls its argument with the outcome, later and on any thread.
+    std::function<void(std::function<void(Result<std::string>)>)> testAlert = {};
+    std::function<std::vector<TimeShare>()> readTime = {};  // of this process; may be empty
+    std::vector<FunctionUse> functions = {};
 };
 
 // In the first shard map, at most.

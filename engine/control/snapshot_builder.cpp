@@ -93,6 +93,7 @@ const DrillSnapshot& SnapshotBuilder::note(const DrillSnapshot& drill, WallMilli
 
 void SnapshotBuilder::heard(const NodeReport& report)
 {
+    work_.heard(report);
     latency_.heard(report.node, report.incarnation, report.latencyBuckets);
     outputLatency_.heard(report.node, report.incarnation, report.outputLatencyBuckets);
     for (const NodeShardReport& entry : report.shards) {
@@ -125,7 +126,8 @@ void SnapshotBuilder::sample(Instant now)
 {
     figures_.sample(now, view_.edge.report().source.bytesIn);
     const auto reported = [this](const ShardAssignment& one) { return view_.nodes.reported(one); };
-    flow_.sample(now, view_.edge.report(), view_.assignment, reported, parts_.sink.status().rows);
+    flow_.sample(now, view_.edge.report(), view_.assignment, reported, parts_.sink.status().rows,
+                 options_.stages);
     latency_.sample(now);
     outputLatency_.sample(now);
 }
@@ -331,6 +333,8 @@ SinkSnapshot SnapshotBuilder::sink() const
     snapshot.bytes = parts_.sink.status().bytes;
     snapshot.problem = parts_.sink.problem();
     snapshot.problemCode = parts_.sink.problemCode();
+    snapshot.isSlow =
+        snapshot.problemCode == ProblemCode::kSinkFailing && parts_.sink.status().isSlow;
     for (const auto& [id, node] : view_.nodes.all()) {
         if (parts_.ownership.placement().isAway(id)) continue;  // others owe that now
         for (const NodeShardReport& shard : node.report.shards)
@@ -464,6 +468,11 @@ ClusterSnapshot SnapshotBuilder::build(Instant now, WallMillis wallMs, const Eng
     snapshot.stages = stages_.snapshots();
     if (!snapshot.stages.empty())
         snapshot.flow.shardsBlocked = shardsWaitingForSink(view_, options_);
+    work_.complete(snapshot, options_.readTime ? options_.readTime() : std::vector<TimeShare>(),
+                   options_.functions);
+    if (options_.diagnosis) snapshot.diagnosis = options_.diagnosis();
+    if (options_.diagnosis && snapshot.state == EngineState::kDone)  // no diagnosis follows
+        snapshot.diagnosis.summary = snapshot.source.end ? "Finished" : "Stopped";
     return snapshot;
 }
 

@@ -16,6 +16,7 @@
 #include "engine/control/view/sink_monitor.h"
 #include "engine/control/view/stage_meter.h"
 #include "engine/common/model/snapshot.h"
+#include "engine/control/view/work_meter.h"
 
 #include <cstdint>
 #include <string>
@@ -99,6 +100,7 @@ private:
     HistoryRings rings_;
     RunFigures figures_;
     FlowMeter flow_;
+    WorkMeter work_;
     LatencyFigures latency_;        // until records were applied
     LatencyFigures outputLatency_;  // until the sink had their outputs
     std::uint64_t seq_ = 0;

@@ -29,7 +29,7 @@ std::vector<FuzzTarget> stageTargets();    // those, parcels, partition logs and
 
 FuzzTarget pgoutputTarget();  // PostgreSQL's replication stream
 FuzzTarget editorTarget();    // unfinished SQL in the console
-FuzzTarget historyTarget();   // the blobs and messages of a cluster's history
+FuzzTarget historyTarget();   // a cluster's history, and stored incidents
 
 std::vector<FuzzTarget> allTargets();
 

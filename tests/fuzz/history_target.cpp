@@ -1,5 +1,6 @@
 #include "engine/cluster/history/history_messages.h"
 #include "engine/common/base/check.h"
+#include "engine/server/diagnosis/incident_book.h"
 #include "engine/storage/history/period_codec.h"
 #include "tests/fuzz/fuzz_target.h"
 
@@ -22,6 +23,11 @@ void runHistory(BytesView input)
     checkHistoryValue<FeedBatch>(input);
     checkHistoryValue<FeedReceipt>(input);
     checkHistoryValue<MirrorMessage>(input);
+    if (auto book = IncidentBook::decode(input); book.ok()) {
+        const Finding finding{.code = "behind"};
+        book->observe({.nowMs = 1'000'000, .findings = {&finding, 1}});
+        FS_CHECK(IncidentBook::decode(book->encode()).ok());
+    }
     if (const auto period = decodePeriod(input); period.ok())
         FS_CHECK(decodePeriod(encodePeriod(*period)).ok());
 }
@@ -34,10 +40,15 @@ std::vector<Bytes> historySeeds()
     period.cluster.emplace_back().partitions.resize(2);
     period.shards[ShardId{3}].resize(1);
     period.decisions.resize(1);
-    return {encodeHistoryValue(MilestoneBook{{failure}, {{"b", 5}}, 1, 2}),
+    const Incident incident{.id = 1, .causes = {{.code = "behind", .text = "slow"}}};
+    IncidentBook book;
+    book.merge({&incident, 1});
+    return {book.encode(),
+            encodeHistoryValue(MilestoneBook{{failure}, {{"b", 5}}, 1, 2}),
             encodeHistoryValue(CounterBook{1, {}, {WorkerCounts{}}}),
             encodeHistoryValue(FeedBatch{1, 2, {eventOf(IntervalChange{})}}),
-            encodeHistoryValue(MirrorMessage{false, {{}, true, {rows}}}), encodePeriod(period)};
+            encodeHistoryValue(MirrorMessage{false, {{}, true, {rows}}}),
+            encodePeriod(period)};
 }
 
 }  // namespace

@@ -125,6 +125,7 @@ const FolderTable kForecast = {
      {"forecast/capacity", "forecast/capacity/forecast", "forecast/predict",
       "forecast/predict/training"}},
     {"forecast/predict/torch", {"forecast/predict"}},
+    {"forecast/warnings", {}},
     {"forecast/predict/training", {"common/env", "forecast/predict"}},
 };
 
@@ -290,6 +291,8 @@ const FolderTable kJob = {
 // The servers assemble the lower layers, and may include any folder of those.
 const FolderTable kServer = {
     {"server/seeding", {}},
+    {"server/alerts", {"server/diagnosis", "server/provision", "server/report"}},
+    {"server/diagnosis", {}},
     {"server/backup", {"server/seeding", "server/partition", "server/machine", "server/host"}},
     {"server/config", {}},
     {"server/conversion", {}},
@@ -298,7 +301,7 @@ const FolderTable kServer = {
     {"server/generation",
      {"server/backup", "server/partition", "server/partition/connectors", "server/local_cluster",
       "server/machine", "server/provision", "server/host", "server/sql"}},
-    {"server/host", {"server/sql"}},
+    {"server/host", {"server/alerts", "server/diagnosis", "server/sql"}},
     {"server/local_cluster",
      {"server/deploy", "server/machine", "server/provision", "server/host"}},
     {"server/machine",
@@ -307,7 +310,7 @@ const FolderTable kServer = {
     {"server/partition",
      {"server/forecast", "server/provision", "server/machine", "server/host", "server/monitor",
       "server/partition/connectors", "server/partition/undivided", "server/conversion",
-      "server/deploy", "server/views", "server/pgwire"}},
+      "server/deploy", "server/views", "server/pgwire", "server/alerts"}},
     {"server/partition/connectors", {"server/partition", "server/machine", "server/host"}},
     {"server/partition/undivided",
      {"server/conversion", "server/partition", "server/machine", "server/host"}},

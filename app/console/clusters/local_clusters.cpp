@@ -21,7 +21,7 @@ constexpr char kMachineFiles[] =
     "FORMAT LOCK LEFT DRILL ask.sock ctl.sock control raft roster member.begun joining "
     "stream.partitioned partitions generations log.ends next next.lock tasks provisioner "
     "history.sqlite history.sqlite-shm history.sqlite-wal machine.log machine.log.1 "
-    "next.generation predictor.log keys";
+    "next.generation predictor.log keys incidents incidents.unreadable";
 // The mark of a cluster's folder comes last, so that an interrupted deletion can be repeated.
 constexpr char kClusterFiles[] =
     "nats nats.conf nats.pid nats.log nats.log.1 checkpoints console layout up.lock";

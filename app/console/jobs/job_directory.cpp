@@ -24,6 +24,7 @@ bool isEngineEntry(const QString& name)
 {
     static const QRegularExpression kNames(QRegularExpression::anchoredPattern(QStringLiteral(
         "(FORMAT|SEAL|reserve|box|checkpoint|control|raft|member|rows|deadletter"
+        "|incidents(\\.unreadable)?"
         "|reprocess\\.(building|committed|installing)"
         "|history\\.sqlite(\\.set-aside-\\d)?(-wal|-shm)?"
         "|source\\.(prefix|fingerprint|places|skipped|files\\.\\d+)"

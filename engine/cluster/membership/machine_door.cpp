@@ -94,6 +94,8 @@ Status MachineDoor::start()
     const auto passOn = [this](const char* to) {
         return [this, to](const std::string& from, SharedBytes message) {
             if (term_ != 0) return env_.network.send(from, to, std::move(message));
+            if (heard_.overheard && to == std::string_view(kOutsideDoor))
+                heard_.overheard(from, message);
             toLeader({from, to, {}, std::move(message)});
         };
     };
@@ -177,6 +179,7 @@ void MachineDoor::take(const std::string& from, const SharedBytes& bytes)
         if (bytes.size() > kClientMessageBytesMax)
             return heard_.refused(titleOf(*client) + " sent a command that is too long");
         if (term_ != 0) return env_.network.send(*client, kOutsideDoor, bytes);
+        if (heard_.overheard) heard_.overheard(*client, bytes);
         return toLeader({*client, kOutsideDoor, {}, bytes});
     }
     Result<MachineMessage> message = decodeMachineMessage(bytes);

@@ -55,6 +55,8 @@ public:
         std::function<void(const std::string&)> refused;             // each time; who sent what
         std::function<void()> alone;  // no leader was heard for long; again and again
         std::function<void()> led = {};  // a leader is heard; each time
+        // A client's message while this machine does not lead; it is also passed on.
+        std::function<void(const std::string& client, const SharedBytes&)> overheard = {};
     };
 
     MachineDoor(Env& env, Options options, Heard heard);
@@ -75,6 +77,7 @@ public:
     void sayFarewell();
     NodeDoor nodeDoor();
     const Roster& roster() const { return table_.roster(); }
+    std::vector<MachineSnapshot> machines() const { return table_.snapshot({}, env_.strand.now()); }
     Slowdowns slowdowns() const { return table_.slowdowns(env_.strand.now()); }
 
     Status open(const std::string& name, Strand& strand, Handler handler) override

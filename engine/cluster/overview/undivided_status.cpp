@@ -65,6 +65,7 @@ public:
         all.seq = status.seq;
         all.servesLogs = status.servesLogs;
         all.invitations = status.invitations;
+        all.diagnosis = status.diagnosis;
         all.refusedMessages = std::max(all.refusedMessages, status.refusedMessages);
         all.drills.insert(all.drills.end(), status.drills.begin(), status.drills.end());
         addClusterFacts(all, status);

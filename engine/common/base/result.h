@@ -102,9 +102,10 @@ private:
     if (!name.ok()) return name.error();           \
     declaration = std::move(name).value()
 // FS_TRY_STATUS(file.sync()); returns the error to the caller.
-#define FS_TRY_STATUS(expression)                                                  \
-    do {                                                                           \
-        if (auto fsStatus = (expression); !fsStatus.ok()) return fsStatus.error(); \
+#define FS_TRY_STATUS(expression) FS_TRY_STATUS_IMPL(FS_CONCAT(fsStatus, __LINE__), expression)
+#define FS_TRY_STATUS_IMPL(name, ...)                                   \
+    do {                                                                \
+        if (auto name = (__VA_ARGS__); !name.ok()) return name.error(); \
     } while (false)
 
 }  // namespace foreshard

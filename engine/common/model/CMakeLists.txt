@@ -1,7 +1,7 @@
 fs_add_module(engine_model
     SOURCES aggregates.cpp dead_letter.cpp drill.cpp endpoint.cpp endpoint_list.cpp event.cpp event_time.cpp
         history_period.cpp interval_change.cpp interval_gain.cpp job.cpp job_traits.cpp
-        key_hash.cpp key_hashes.cpp message.cpp more_values.cpp number_column.cpp peer_key.cpp record_columns.cpp record_gather.cpp
+        key_hash.cpp key_hashes.cpp maintenance.cpp message.cpp more_values.cpp number_column.cpp peer_key.cpp record_columns.cpp record_gather.cpp
         operator_spec.cpp plain_text.cpp plan_score.cpp policy_text.cpp record.cpp record_cost.cpp slot_cover.cpp
         snapshot_change.cpp time_limits.cpp time_zone.cpp version_skew.cpp window_alignment.cpp work_cost.cpp
         connectors/blackhole_connector.cpp

@@ -7,6 +7,7 @@
 #include "engine/common/base/result.h"
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/balance_mode.h"
+#include "engine/common/model/diagnosis.h"
 #include "engine/common/model/drill.h"
 #include "engine/common/model/plan_forecast.h"
 #include "engine/common/model/protocol.h"
@@ -207,7 +208,7 @@ using CommandAlternatives =
                  HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand,
                  TailCommand, SavepointCommand, MovePartitionCommand, ResultsCommand,
                  ClusterPlanCommand, ManageJobCommand, JobVersionsCommand, MachineLogCommand,
-                 InvitationCommand>;
+                 InvitationCommand, TestAlertCommand>;
 using CommandBody = LargeVariant<CommandAlternatives>;
 
 struct Command {
@@ -219,6 +220,8 @@ struct Command {
     std::uint32_t protocol = kProtocol;  // of the sender: with another one it may only ask
     // Set: the coordinator relays the command to the engine of this partition.
     std::uint32_t partition = kNoPartition;
+    // A machine that hears no leader may answer StatusCommand and MachineLogCommand itself.
+    bool withoutLeader = false;
 };
 
 // Where one record (or the records of one key) may be or is.

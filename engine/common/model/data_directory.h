@@ -68,6 +68,7 @@ public:
     std::string witness() const { return deadLetters() + "/witness"; }
 
     std::string history() const { return at("history.sqlite"); }
+    std::string incidents() const { return at("incidents"); }
     std::string lock() const { return at("LOCK"); }        // held by the engine that runs here
     std::string seal() const { return at("SEAL"); }        // while none runs; the last ended well
     std::string reserve() const { return at("reserve"); }  // room for the control log

@@ -24,6 +24,7 @@ struct JobDescription {
     std::string storedPlan;  // all machines of a cluster must use these bytes
     std::vector<OperatorPlan> operators;
     std::vector<StageSnapshot> stages;  // without stage 0 and without figures
+    std::vector<FunctionUse> functions;
     std::vector<NamedOutput> outputs;
     std::vector<std::string> warnings;  // to show when the job starts
     bool mergesKeys = false;            // see Job

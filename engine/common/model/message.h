@@ -225,6 +225,7 @@ struct NodeReport {
     std::vector<NodeShardReport> followers;           // live: as far as the owner was when it began
     std::uint64_t residentBytes = 0;                  // memory that the state of its shards uses
     std::uint64_t spilledBytes = 0;                   // size of their state files
+    std::vector<TimeShare> time = {};  // with `costs`, of a process that has no control
 };
 // control -> edge: what records cost, from what all nodes have measured.
 struct RecordCosts {

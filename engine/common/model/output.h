@@ -85,6 +85,7 @@ struct SinkStatus {
     std::uint64_t rows = 0;    // durable, since the sink was started
     std::uint64_t bytes = 0;   // in its file
     std::string problem;       // not empty: it takes nothing for now, and why
+    bool isSlow = false;       // the problem is a write that takes long
 };
 
 // How far a sink file has come, as its progress file says: FORMAT.md of engine/connectors/sink.

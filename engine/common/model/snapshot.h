@@ -6,6 +6,7 @@
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/balance_mode.h"
 #include "engine/common/model/checkpoint.h"
+#include "engine/common/model/diagnosis.h"
 #include "engine/common/model/drill.h"
 #include "engine/common/model/event.h"
 #include "engine/common/model/flow_snapshot.h"
@@ -221,6 +222,7 @@ struct SinkSnapshot {
     std::uint64_t pendingBytes = 0;  // made, but not confirmed by the sink
     std::string problem;             // "the sink does not answer: ..."
     ProblemCode problemCode = ProblemCode::kUnknown;
+    bool isSlow = false;  // the problem is a write that takes long, and not an error
 };
 
 struct ClusterSnapshotFields {
@@ -284,6 +286,9 @@ struct ClusterSnapshotFields {
     MachineUsage usage = {};                 // of an engine in one process
     std::vector<ClientInvitation> invitations = {};
     bool servesLogs = false;  // answers MachineLogCommand, and in a cluster InvitationCommand
+    std::vector<TimeShare> time = {};
+    std::vector<HotKey> hotKeys = {};
+    Diagnosis diagnosis = {};
 };
 
 // Its special members are compiled once, in message.cpp.

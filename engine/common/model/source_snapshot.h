@@ -43,6 +43,7 @@ struct SourceSight {
     ShuffleSight shuffle = {};
     std::vector<TableTime> times = {};  // by source; empty if the job does not use event time
     std::uint64_t retainedBytes = 0;    // of WAL that databases keep for replication slots
+    std::int64_t expiresMs = 0;         // when the broker may delete unread input; 0: unknown
 };
 
 struct RejectSample {

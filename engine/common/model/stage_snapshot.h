@@ -122,7 +122,14 @@ struct StageSnapshot : StageSample {
     bool joins = false;
     bool holdsOutput = false;    // results appear only when the watermark passes them
     bool countsWaiting = false;  // false for plans of earlier releases
+    std::uint32_t line = 0;      // of the stage's statement in the job's SQL; 0: unknown
     friend bool operator==(const StageSnapshot&, const StageSnapshot&) = default;
+};
+
+// A call of a user-defined function in the job's SQL.
+struct FunctionUse {
+    std::string name;
+    std::uint32_t line = 0;
 };
 
 // The outputs of this stage go to the edge, not to a sink.

@@ -2,6 +2,7 @@
 // Commands and their answers, described: describe.h.
 #include "engine/common/model/command.h"
 #include "engine/common/wire/describe_capacity.h"
+#include "engine/common/wire/describe_diagnosis.h"
 #include "engine/common/wire/describe_management.h"
 #include "engine/common/wire/describe_model.h"
 #include "engine/common/wire/describe_partition.h"
@@ -184,6 +185,7 @@ FS_DESCRIBE(CommandBody)
     FS_CHOICE(JobVersionsCommand, JobVersions, one);
     FS_CHOICE(MachineLogCommand, MachineLog, one);
     FS_CHOICE(InvitationCommand, Invitation, one);
+    FS_CHOICE(TestAlertCommand, TestAlert, one);
 }
 
 FS_MESSAGE(Command)
@@ -195,6 +197,7 @@ FS_MESSAGE(Command)
     FS_FIELD(body, Body);
     FS_DETAIL(protocol, Protocol);
     FS_DETAIL(partition, Partition);
+    FS_DETAIL(withoutLeader, WithoutLeader);
 }
 
 FS_DESCRIBE(LocateHit)

@@ -238,6 +238,7 @@ FS_MESSAGE(NodeReport)
     FS_FIELD(followers, Followers);
     FS_DETAIL(residentBytes, ResidentBytes);
     FS_DETAIL(spilledBytes, SpilledBytes);
+    FS_DETAIL(time, Time);
 }
 
 FS_MESSAGE(Produce)

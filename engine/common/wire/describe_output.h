@@ -52,6 +52,7 @@ FS_MESSAGE(SinkStatus)
     FS_FIELD(rows, Rows);
     FS_DETAIL(bytes, Bytes);
     FS_FIELD(problem, Problem);
+    FS_DETAIL(isSlow, IsSlow);
 }
 
 FS_DESCRIBE(SinkShard)

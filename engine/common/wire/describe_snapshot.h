@@ -2,6 +2,7 @@
 // The cluster snapshot and its parts, described: describe.h.
 #include "engine/common/model/snapshot_change.h"
 #include "engine/common/wire/describe_capacity.h"
+#include "engine/common/wire/describe_diagnosis.h"
 #include "engine/common/wire/describe_management.h"
 #include "engine/common/wire/describe_model.h"
 #include "engine/common/wire/describe_partition.h"
@@ -125,6 +126,7 @@ FS_DESCRIBE(SinkSnapshot)
     FS_DETAIL(pendingBytes, PendingBytes);
     FS_DETAIL(problem, Problem);
     FS_DETAIL(problemCode, ProblemCode);
+    FS_DETAIL(isSlow, IsSlow);
 }
 
 FS_DESCRIBE(PlanSnapshot)
@@ -271,6 +273,9 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(usage, Usage);
     FS_DETAIL(invitations, Invitations);
     FS_DETAIL(servesLogs, ServesLogs);
+    FS_DETAIL(time, Time);
+    FS_DETAIL(hotKeys, HotKeys);
+    FS_DETAIL(diagnosis, Diagnosis);
 }
 
 FS_DESCRIBE(ListChange)

@@ -47,6 +47,7 @@ FS_DESCRIBE(SourceSight)
     FS_DETAIL(shuffle, Shuffle);
     FS_DETAIL(times, Times);
     FS_DETAIL(retainedBytes, RetainedBytes);
+    FS_DETAIL(expiresMs, ExpiresMs);
 }
 
 FS_DESCRIBE(RejectSample)
@@ -121,6 +122,8 @@ FS_DESCRIBE(FlowSnapshot)
     FS_DETAIL(unappliedRecords, UnappliedRecords);
     FS_DETAIL(sourceBlocked, SourceBlocked);
     FS_DETAIL(shardsBlocked, ShardsBlocked);
+    FS_DETAIL(inputLagMs, InputLagMs);
+    FS_DETAIL(sinkLagMs, SinkLagMs);
 }
 
 FS_DESCRIBE(BusyRange)

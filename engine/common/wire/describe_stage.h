@@ -79,6 +79,7 @@ FS_DESCRIBE(StageSnapshot)
     FS_DETAIL(joins, Joins);
     FS_DETAIL(holdsOutput, HoldsOutput);
     FS_DETAIL(countsWaiting, CountsWaiting);
+    FS_DETAIL(line, Line);
 }
 
 }  // namespace foreshard

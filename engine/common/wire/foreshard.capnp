@@ -187,6 +187,7 @@ struct StageSnapshot {
   joins @15 :Bool;
   holdsOutput @16 :Bool;
   countsWaiting @17 :Bool;
+  line @18 :UInt32;
 }
 
 struct ShardTick {
@@ -406,9 +407,11 @@ struct Command {
     jobVersions @45 :Void;
     machineLog @46 :MachineLogCommand;
     invitation @47 :InvitationCommand;
+    testAlert @48 :Void;
   }
   protocol @29 :UInt32 = 1;
   partition @41 :UInt32 = 4294967295;
+  withoutLeader @49 :Bool;
 }
 
 struct HistoryCommand {
@@ -665,6 +668,7 @@ struct NodeReport {
   spilledBytes @14 :UInt64;
   failureReason @15 :UInt8;
   failureAdviceBytes @16 :UInt32;
+  time @17 :List(TimeShare);
 }
 
 struct RecordCost {
@@ -788,6 +792,7 @@ struct SinkStatus {
   rows @1 :UInt64;
   bytes @2 :UInt64;
   problem @3 :Text;
+  isSlow @4 :Bool;
 }
 
 struct SinkShard {
@@ -1132,6 +1137,7 @@ struct SourceSight {
   shuffle @5 :ShuffleSight;
   times @6 :List(TableTime);
   retainedBytes @7 :UInt64;
+  expiresMs @8 :Int64;
 }
 
 struct RejectSample {
@@ -1188,6 +1194,7 @@ struct SinkSnapshot {
   pendingBytes @4 :UInt64;
   problem @5 :Text;
   problemCode @6 :Text;
+  isSlow @7 :Bool;
 }
 
 struct PlanSnapshot {
@@ -1508,6 +1515,8 @@ struct FlowSnapshot {
   unappliedRecords @5 :UInt64;
   sourceBlocked @6 :Int32;
   shardsBlocked @7 :UInt32;
+  inputLagMs @8 :Int64;
+  sinkLagMs @9 :Int64;
 }
 
 struct IntervalGain {
@@ -1580,6 +1589,9 @@ struct ClusterSnapshot {
   usage @56 :MachineUsage;
   invitations @57 :List(ClientInvitation);
   servesLogs @58 :Bool;
+  time @59 :List(TimeShare);
+  hotKeys @60 :List(HotKey);
+  diagnosis @61 :Diagnosis;
 }
 
 # model/snapshot_change.h
@@ -2240,4 +2252,84 @@ struct RateOutlook {
   horizonSteps @2 :UInt32;
   past @3 :List(BacktestStep);
   future @4 :List(RatePoint);
+}
+
+struct TimeShare {
+  kind @0 :Text;
+  stage @1 :UInt32;
+  name @2 :Text;
+  machine @3 :Text;
+  load @4 :Int32;
+  line @5 :UInt32;
+}
+
+struct HotKey {
+  stage @0 :UInt32;
+  shard @1 :UInt32;
+  key @2 :Data;
+  recordsPerSecond @3 :Float64;
+  stagePerSecond @4 :Float64;
+}
+
+struct Finding {
+  code @0 :Text;
+  severity @1 :UInt8;
+  text @2 :Text;
+  advice @3 :Text;
+  sinceMs @4 :Int64;
+  stage @5 :UInt32;
+  line @6 :UInt32;
+  shard @7 :UInt32;
+  machine @8 :Text;
+}
+
+struct IncidentCause {
+  code @0 :Text;
+  severity @1 :UInt8;
+  text @2 :Text;
+  advice @3 :Text;
+  beganMs @4 :Int64;
+  seenMs @5 :Int64;
+}
+
+struct Incident {
+  id @0 :UInt64;
+  beganMs @1 :Int64;
+  seenMs @2 :Int64;
+  isOver @3 :Bool;
+  causes @4 :List(IncidentCause);
+  lagMaxMs @5 :Int64;
+  rowsMissing @6 :UInt64;
+  effect @7 :Text;
+  revision @8 :UInt32;
+  notified @9 :UInt32;
+}
+
+struct OutlookPoint {
+  wallMs @0 :Int64;
+  measured @1 :Float32;
+  low @2 :Float32;
+  expected @3 :Float32;
+  high @4 :Float32;
+}
+
+struct Outlook {
+  code @0 :Text;
+  text @1 :Text;
+  accuracy @2 :Text;
+  warns @3 :Bool;
+  atMs @4 :Int64;
+  unit @5 :Text;
+  limit @6 :Float32;
+  curve @7 :List(OutlookPoint);
+}
+
+struct Diagnosis {
+  summary @0 :Text;
+  findings @1 :List(Finding);
+  outlooks @2 :List(Outlook);
+  incidents @3 :List(Incident);
+  alertTarget @4 :Text;
+  alertProblem @5 :Text;
+  survivor @6 :Text;
 }

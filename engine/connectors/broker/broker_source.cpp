@@ -305,6 +305,11 @@ SourceSight BrokerSource::sight() const
                                std::max({next, one.end, first}) - first,
                                one.waits ? "waiting" : state});
     }
+    const MessageRetention retention = state_.retention.value_or(kNotRetained);
+    constexpr WallMillis kPlausibleMs = INT64_MAX / 2;
+    if (retention != kNotRetained && retention.count() < kPlausibleMs && chunk_.oldestMs > 0
+        && chunk_.oldestMs < kPlausibleMs)
+        sight.expiresMs = chunk_.oldestMs + retention.count();
     return sight;
 }
 

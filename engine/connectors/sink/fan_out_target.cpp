@@ -37,7 +37,9 @@ public:
             all.stream = std::min(all.stream, one.stream);
             all.rows = outputs_.empty() ? std::min(all.rows, one.rows) : all.rows + one.rows;
             all.bytes += one.bytes;
-            if (all.problem.empty()) all.problem = std::move(one.problem);
+            if (!all.problem.empty()) continue;
+            all.problem = std::move(one.problem);
+            all.isSlow = one.isSlow;
         }
         return all;
     }

@@ -63,6 +63,9 @@ Status LoadArchive::pauseClock(bool paused, bool dryRun)
 
 void LoadArchive::flush(bool ending, Effects& effects)
 {
+    const std::pair current(revision(), series().end());
+    if (options_.onChange && std::exchange(reported_, current) != current)
+        options_.onChange(series());
     while (!replies_.empty() && blobs_.isWritten(replies_.front().ticket)) {
         CommandReply& reply = replies_.front().reply;
         if (blobs_.isFailing()) {

@@ -20,7 +20,8 @@ public:
     struct Options {
         CapacityClockSetting clock = {};
         bool inCluster = false;
-        std::function<WallMillis()> wallNow = {};  // empty: instants count from 1970
+        std::function<WallMillis()> wallNow = {};              // empty: instants count from 1970
+        std::function<void(const LoadSeries&)> onChange = {};  // of series(), from flush()
     };
 
     LoadArchive(const ControlState& state, Options options);
@@ -79,6 +80,7 @@ private:
     MinuteRecorder recorder_;
     std::optional<std::uint64_t> lastWrite_;
     std::deque<DeferredReply> replies_;
+    std::pair<std::uint64_t, Minute> reported_;  // the revision and end for `onChange`
 };
 
 }  // namespace foreshard

@@ -45,4 +45,11 @@ inline CommandReply accepted(const AssignmentState& assignment, const Command& c
     return reply;
 }
 
+inline CommandReply replyWith(const Command& command, const Result<std::string>& outcome)
+{
+    return outcome.ok() ? accepted({}, command, *outcome) : refused({}, command, outcome.error());
+}
+
+inline constexpr char kTestAlertDryRun[] = "dry run: send a test alert";
+
 }  // namespace foreshard

@@ -44,7 +44,8 @@ std::uint64_t ArrivalMarks::waitingRecords() const
 }
 
 void FlowMeter::sample(Instant now, const EdgeReport& edge, const AssignmentState& assignment,
-                       const Reported& reported, std::uint64_t sinkRows)
+                       const Reported& reported, std::uint64_t sinkRows,
+                       std::span<const StageSnapshot> stages)
 {
     const Totals totals{Nanos{edge.offer.uptimeNanos}, edge.source.recordsIn, sinkRows,
                         Nanos{edge.source.blockedNanos}};
@@ -55,15 +56,17 @@ void FlowMeter::sample(Instant now, const EdgeReport& edge, const AssignmentStat
     flow_ = {.measured = true};
     measureRates(totals);
     Nanos lag{0};
+    Nanos outputLag{0};
     auto next = assignment.shards.begin();
     for (const EdgeShardReport& shard : edge.shards) {
         const ShardId id = shard.tick.shard;
         // Both usually have the same shards, in ascending order.
         if (next == assignment.shards.end() || next->first != id) next = assignment.shards.find(id);
         if (next == assignment.shards.end()) continue;
+        const bool feedsSink = !feedsStages(stages, next->second.stage);
         const NodeShardReport* owner = reported(next++->second);
         if (id.value >= shards_.size()) shards_.resize(std::size_t{id.value} + 1);
-        ArrivalMarks& marks = shards_[id.value];
+        ArrivalMarks& marks = shards_[id.value].unapplied;
         // A pipeline lags by the source records that were read since its slowest shard caught up.
         const bool staged = assignment.stages > 0;
         marks.update(now, shard.lastN, staged ? totals.read : shard.recordsIn,
@@ -74,6 +77,13 @@ void FlowMeter::sample(Instant now, const EdgeReport& edge, const AssignmentStat
         else
             flow_.unappliedRecords += std::min(marks.waitingRecords(), shard.bufferedRecords);
         if (owner != nullptr && owner->outputsFull) ++flow_.shardsBlocked;
+        if (owner == nullptr || !feedsSink) continue;
+        const FrameNo delivered = owner->outputsPending == 0 ? owner->applied : owner->outputFloor;
+        ShardMarks& outputs = shards_[id.value];
+        outputs.undelivered.update(now, shard.lastN, 0, delivered);
+        outputs.unconfirmed.update(now, owner->applied, 0, delivered);
+        outputLag = std::max(outputLag, outputs.undelivered.oldestAge(now));
+        flow_.sinkLagMs = std::max(flow_.sinkLagMs, outputs.unconfirmed.oldestAge(now) / 1ms);
     }
     // The unfinished last line of a followed file is not lag.
     flow_.unreadRecords = edge.offer.waiting > 1 ? edge.offer.waiting : 0;
@@ -81,7 +91,8 @@ void FlowMeter::sample(Instant now, const EdgeReport& edge, const AssignmentStat
     source_.update(now, offered, offered,
                    totals.read - std::min(totals.read, flow_.unappliedRecords));
     lag = std::max(lag, source_.oldestAge(now));
-    flow_.lagMs = std::chrono::duration_cast<std::chrono::milliseconds>(lag).count();
+    flow_.inputLagMs = lag / 1ms;
+    flow_.lagMs = std::max(lag, outputLag) / 1ms;
 }
 
 void FlowMeter::measureRates(const Totals& newest)

@@ -38,7 +38,8 @@ public:
     using Reported = std::function<const NodeShardReport*(const ShardAssignment&)>;
 
     void sample(Instant now, const EdgeReport& edge, const AssignmentState& assignment,
-                const Reported& reported, std::uint64_t sinkRows);
+                const Reported& reported, std::uint64_t sinkRows,
+                std::span<const StageSnapshot> stages = {});
     const FlowSnapshot& flow() const { return flow_; }
 
 private:
@@ -52,8 +53,13 @@ private:
     void measureRates(const Totals& newest);
 
     std::deque<Totals> totals_;
-    std::vector<ArrivalMarks> shards_;  // of frame numbers, by shard id
-    ArrivalMarks source_;               // by record count
+    struct ShardMarks {  // of frame numbers
+        ArrivalMarks unapplied;
+        ArrivalMarks undelivered;  // since they arrived
+        ArrivalMarks unconfirmed;  // since they were applied
+    };
+    std::vector<ShardMarks> shards_;  // by shard id
+    ArrivalMarks source_;             // by record count
     FlowSnapshot flow_;
 };
 

@@ -459,6 +459,7 @@ void NodeDriver::sendReport(Instant now)
     if (now - ticks_.costs >= kCostsEvery) {
         ticks_.costs = now;
         report.costs = applying_.costs.costs();
+        if (options_.readTime) report.time = options_.readTime();
     }
     report.failure = failure_;
     env_.network.send(address_, "control", encode(report));

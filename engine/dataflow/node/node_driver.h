@@ -45,6 +45,7 @@ struct NodeOptions {
     // For Assign::replaysAncestors; may be empty. Called on any thread.
     std::function<RestoredShard(Disk&, ShardId)> replayAncestors = {};
     bool slowsWhenIdle = false;              // see TickTimer
+    std::function<std::vector<TimeShare>()> readTime = {};  // for NodeReport::time; may be empty
 };
 
 class NodeDriver {

@@ -63,6 +63,7 @@ Status EngineParts::start()
         FS_TRY_STATUS(job.traits.check(JobCommand::kRouteByClass));
     options_.control.operators = job_->operators();
     options_.control.stages = job.stages;
+    options_.control.functions = job.functions;
     options_.control.mergesKeys = job.mergesKeys;
     // The edge reads the control log before control appends to it, so it goes first.
     FS_TRY_STATUS(seats_.run(*seats_.edge, [this] {

@@ -1,5 +1,6 @@
 #include "engine/query/compiled/stage_applier.h"
 
+#include "engine/common/base/timed_work.h"
 #include "engine/common/wire/column_codec.h"
 #include "engine/query/pipeline/row_classes.h"
 #include "engine/query/pipeline/table/output_rows.h"
@@ -32,6 +33,7 @@ FrameApplier::Done StageApplier::countSourceRecords(BytesView payload)
 
 FrameApplier::Done StageApplier::applyToStage(const SharedFrame& frame, const Shard& shard)
 {
+    const TimedWork timed(WorkKind::kOperators, shard.stage);
     const sql::CompiledStage& stage = plan_.compiled(shard.stage);
     sql::StageFrame input;
     // The envelope's checksum held, so rows that do not decode were encoded wrongly here.

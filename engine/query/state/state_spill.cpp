@@ -1,6 +1,7 @@
 #include "engine/query/state/state_spill.h"
 
 #include "engine/common/base/mutant.h"
+#include "engine/common/base/timed_work.h"
 #include "engine/query/state/key_changes.h"
 
 #include <algorithm>
@@ -110,6 +111,7 @@ void StateSpill::relieve()
     double limit = 1;
     while (status_.ok() && store_->pressure() > limit && store_->isLarge(residentBytes_)
            && state_.table_.size() + deleted_->size() > 1) {
+        const TimedWork timed(WorkKind::kSpill);
         limit = kUrgentPressure;
         if (packs()) {
             state_.packMore(packStepBytes());
@@ -201,6 +203,7 @@ KeyStateView StateSpill::viewOf(const StoredEntry& entry)
 std::optional<KeyStateView> StateSpill::lookUp(BytesView key, std::uint64_t hash)
 {
     if (deleted_->find(key, hash) || (flushing_ && flushing_->find(key, hash))) return {};
+    const TimedWork timed(WorkKind::kSpill);
     const Result<BytesView> packed = cold_.find(key, hash);
     if (!packed.ok()) note(packed.error());
     if (!packed.ok() || packed->empty()) return {};
@@ -344,6 +347,7 @@ void StateSpill::drainPack(bool complete)
     FS_CHECK(state_.packing_);
     KeyedState::Packing& packing = *state_.packing_;
     if (!complete && packing.out.size() < packStepBytes()) return;
+    const TimedWork timed(WorkKind::kSpill);
     cold_.append(packRuns_.emplace_back(writeRun(std::exchange(packing.out, {}))));
     if (complete) packing.out = pinManifest(packTotals_, std::exchange(packRuns_, {}));
 }

@@ -17,6 +17,11 @@ public:
 
     // With Roster::settings, before addTo() and after each change. Any thread that may block.
     void configure(const Bytes& settings);
+    // Before addTo(). `take` is called on the strand while this machine leads.
+    void shareLoadHistory(std::function<void(const LoadSeries&)> take)
+    {
+        host_.onLoadHistory = std::move(take);
+    }
     // These two run on the strand.
     void addTo(PartitionMachine::Options& machine);
     void listen(ServiceNetwork& services);

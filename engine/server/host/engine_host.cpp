@@ -20,6 +20,7 @@
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/common/env/real/lock_probe.h"
 #include "engine/common/env/real/process_stats.h"
+#include "engine/common/env/real/time_account.h"
 #include "engine/common/env/real/worker_pool.h"
 #include "engine/common/env/repository.h"
 #include "engine/connectors/format/source_kinds.h"
@@ -124,6 +125,7 @@ EngineOptions engineOptionsOf(const EngineHostOptions& options, const OpenDirect
         control.usage = std::bind_front(
             &UsageMeter::read,
             std::make_shared<UsageMeter>(control.dataDirectory, UsageMeter::Scope::kProcess));
+    control.readTime = timeOfEngine();
     control.memoryTotalBytes = memoryTotalBytes();
     control.members = std::max(1U, options.members);
     control.membersElsewhere = !options.membersEndpoint.empty();
@@ -159,6 +161,7 @@ Nanos modelLoadDelay(const EngineHostOptions& options, Disk& disk)
 
 Result<std::unique_ptr<EngineHost>> EngineHost::start(EngineHostOptions options)
 {
+    const TimeAccountScope timed;
     std::unique_ptr<EngineHost> host(new EngineHost(std::move(options)));
     FS_TRY_STATUS(host->openDoors());
     const Status started = host->startParts();
@@ -190,15 +193,10 @@ Status EngineHost::openDoors()
         });
     };
     network_ = std::make_shared<ZmqNetwork>(options_.security);
-    return openSinkDoor();
-}
-
-Status EngineHost::openSinkDoor()
-{
     if (options_.sink.kind != SinkUri::Kind::kZmq) return {};
     FS_TRY(const auto stream, describeForSink(*disk_, sinkSettingsOf(options_), directory_.stream,
                                               options_.sink.output));
-    FS_TRY(sinkDoor_, foreshard::openSinkDoor(*network_, options_.control.dataDirectory, stream));
+    FS_TRY(sinkDoor_, openSinkDoor(*network_, options_.control.dataDirectory, stream));
     return {};
 }
 
@@ -250,10 +248,12 @@ bool EngineHost::close()
     if (parts_ && parts_->query() != nullptr) parts_->query()->end();
     stopStrands();
     if (history_ && state() == EngineState::kDone) history_->sampleStages();
+    if (background_.alerts) background_.alerts->stop(outcome());
     if (disk_) disk_->endWork();
     // No strand runs any more, so the parts may be destroyed on this thread; the doors follow.
     const bool began = parts_ && parts_->began();
     parts_.reset();
+    background_.alerts.reset();
     memberDoor_.reset();
     if (history_) history_->close();
     sink_.reset();
@@ -343,6 +343,7 @@ EngineOptions EngineHost::engineOptions()
     EngineHistory::Options history{options_.historyBytes, options_.partition != nullptr};
     if (options_.partition != nullptr) history.completeSample = options_.partition->completeSample;
     history_ = EngineHistory::open(std::move(history), parts_, *network_, control);
+    if (options_.partition == nullptr) background_.alerts.emplace(options_.alerts, control);
     return engine;
 }
 
@@ -404,6 +405,7 @@ Status EngineHost::startParts()
     FS_TRY_STATUS(listenForMembers());
     FS_TRY_STATUS(parts_->start());
     FS_TRY_STATUS(listenForProducers());
+    if (background_.alerts) background_.alerts->start(*parts_);
     // The predictor starts last, so that a failed start leaves no model running.
     return options_.predictorWaits ? Status{} : startPredictor();
 }

@@ -16,6 +16,7 @@
 #include "engine/common/model/cluster.h"
 #include "engine/forecast/predict/model_signature.h"
 #include "engine/connectors/sink/sink_uri.h"
+#include "engine/server/host/engine_alerts.h"
 
 #include <condition_variable>
 #include <functional>
@@ -64,6 +65,7 @@ struct EngineHostOptions {
     std::vector<std::string> sqlWarnings;  // SqlJob::warnings
     std::uint64_t stateMemory = 0;              // --state-memory; 0: no limit
     std::function<Network&(Network&)> wrapEdgeNetwork;  // see ViewFeed::tap(); may be empty
+    AlertSettings alerts;
 };
 
 inline SinkSettings sinkSettingsOf(const EngineHostOptions& options)
@@ -138,7 +140,6 @@ private:
     // Opens the data directory, and adapts the options to what it holds.
     Status openDirectory();
     Status openDoors();
-    Status openSinkDoor();
     Status startParts();
     Status listenForProducers();
     Status listenForMembers();
@@ -168,6 +169,7 @@ private:
     struct {
         SideThread learner{"fs-learner", "the online model"};
         SideThread advisor{"fs-advisor", "the capacity forecast"};
+        std::optional<EngineAlerts> alerts;  // a cluster's machines have their own
     } background_;
     std::unique_ptr<SinkDriver> sink_;
     std::vector<Seat> members_;  // of the control log, beside the first

@@ -496,6 +496,8 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
                        "1 to " + std::to_string(kSlotCount));
     }
     FS_TRY_STATUS(chooseProvisioner(words, control));
+    FS_TRY(options.alerts, alertSettingsOf(words.alerts));
+    options.alerts.isBatch = words.untilEnd;
     FS_TRY_STATUS(checkEndpoints(words));
     FS_TRY_STATUS(chooseModel(words, options));
     options.modulePaths = predictorModulePaths();

@@ -34,6 +34,7 @@ struct RunWords {
     std::string provisioner = "local";
     std::string provisionDelay;    // empty: none
     std::string provisionTimeout;  // empty: the default
+    AlertWords alerts;
     std::string policy;         // empty: the default recovery target
     std::string latencyBudget;  // empty: the default
     std::string routing = "keyed";

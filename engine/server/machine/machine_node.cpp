@@ -5,6 +5,7 @@
 #include "engine/job/directory/repository_binding.h"
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/common/env/real/process_stats.h"
+#include "engine/common/env/real/time_account.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/addresses.h"
 #include "engine/query/compiled/compiled_job.h"
@@ -99,6 +100,7 @@ Result<NodeOptions> MachineNode::optionsFor(const NodeJob& job)
     options.beat = &beat_;
     options.outputs = {job.stream != 0, job.sinkMode, job.stream, job.outputBytesMax};
     options.rssBytes = readRssBytes;
+    options.readTime = timeOfGuest();
     options.spill = makeSpillStore(job.stateMemory, options_.dataDirectory);
     if (options.spill) options.spill->setEnabled(false);  // until a frame shows the data format
     if (options_.adjust) options_.adjust(options);

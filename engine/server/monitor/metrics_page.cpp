@@ -1,6 +1,7 @@
 #include "engine/server/monitor/metrics_page.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/time_shares.h"
 
 #include <algorithm>
 #include <array>
@@ -368,6 +369,27 @@ void addCapacity(Families& out, const CapacitySnapshot& capacity)
             totals.lateRecordsSaved);
 }
 
+void addDiagnosis(Families& out, const ClusterSnapshot& snapshot)
+{
+    out.add("foreshard_lag_seconds", "Age of the oldest record that the sink has not committed.",
+            seconds(snapshot.flow.lagMs));
+    for (const TimeShare& one : summedTime(snapshot.time, false))
+        out.add("foreshard_work_ratio", "Time spent on each kind of work; 1 is one thread.",
+                ofOneNode(one.load), {{"kind", nameOf(one.kind)}});
+    const Diagnosis& diagnosis = snapshot.diagnosis;
+    std::set<std::pair<std::string, std::string>> shown;
+    for (const Finding& one : diagnosis.findings)
+        if (shown.emplace(one.code, one.machine).second)
+            out.add("foreshard_finding", "1 for each current finding of the diagnosis.", 1,
+                    {{"code", one.code},
+                     {"severity", nameOf(one.severity)},
+                     {"machine", labelOf(one.machine)}});
+    out.add("foreshard_open_incidents", "Incidents that have not ended.",
+            std::ranges::count(diagnosis.incidents, false, &Incident::isOver));
+    out.add("foreshard_notification_problem", "1 while notifications cannot be delivered.",
+            !diagnosis.alertProblem.empty());
+}
+
 }  // namespace
 
 std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snapshot)
@@ -377,6 +399,7 @@ std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snap
     out.add("foreshard_raft_has_leader", "1 while the control log has a leader.", snapshot.seq > 0);
     for (const PartitionSnapshot& partition : snapshot.partitions)
         addPartition(out, partition);
+    if (snapshot.diagnosis.isKnown()) addDiagnosis(out, snapshot);
     // Until the edge has reported to a new control its figures are zeros, and no box is that small.
     if (snapshot.boxBytes == 0) return out.text();
     addSource(out, snapshot.source);

@@ -1,6 +1,6 @@
 fs_add_module(server_partition
     SOURCES broker_watch.cpp predecessor.cpp server_trials.cpp settings_change.cpp
-        detail_service.cpp machine_history.cpp storage_bounds.cpp view_service.cpp
+        detail_service.cpp machine_alerts.cpp machine_history.cpp storage_bounds.cpp view_service.cpp
         folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker.cpp
         partition_resink.cpp worker_advice.cpp worker_channel.cpp worker_processes.cpp
         past_service.cpp worker_losses.cpp worker_node.cpp worker_start.cpp worker_restore.cpp

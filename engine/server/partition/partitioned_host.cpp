@@ -23,6 +23,7 @@
 #include "engine/server/partition/connectors/producer_relay.h"
 #include "engine/server/partition/drill_listener.h"
 #include "engine/server/partition/folder_cleaner.h"
+#include "engine/server/partition/machine_alerts.h"
 #include "engine/server/partition/machine_history.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/predecessor.h"
@@ -120,6 +121,7 @@ public:
                 settings = now_.roster.settings;
                 format = now_.roster.dataFormat;
                 services_.forecasts->configure(settings);
+                services_.alerts->configure(now_.roster);
                 options_.log(LogLevel::kInfo,
                              {LogTopic::kMachine,
                               "machine: the " + changed + " changed: restarting workers"});
@@ -162,7 +164,10 @@ private:
         env_.emplace(Env{strand_, disk_, *wires_, random_});
         if (now_.self.is(MachineRole::kControl))
             FS_TRY_STATUS(history_.open(options_, now_.roster, *wires_, words.historyBytes));
+        services_.alerts.emplace(options_, now_.self, strand_).configure(now_.roster);
         services_.forecasts.emplace(options_, now_.self, strand_).configure(now_.roster.settings);
+        services_.forecasts->shareLoadHistory(
+            std::bind_front(&AlertMonitor::setLoadHistory, &services_.alerts->monitor()));
         FS_TRY_STATUS(EngineHost::runOn(*env_, [&] { return startMachine(words); }));
         FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
         FS_TRY(services_.producers,
@@ -230,6 +235,7 @@ private:
         };
         if (options_.metrics != nullptr)
             machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
+        services_.alerts->addTo(machine);
         if (now_.roster.awaitsJob) machine.services.emplace_back(makeNoJobGate);
         if (rules().engineManagesNodes)
             addUndivided(machine);
@@ -249,6 +255,7 @@ private:
             services_.tasks =
                 serveJobTasks(options_.folder, machine_->services(), !options_.refusesTasks);
         history_.connect(machine_->services());
+        services_.alerts->connect(*machine_);
         services_.forecasts->listen(machine_->services());
         repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
         repairs_->driver.start();
@@ -295,6 +302,7 @@ private:
             options_.metrics->publish("# The leader reports the cluster's metrics.\n");
         }
         if (keeper_ != nullptr) history_.tick(machine_->door().roster(), *keeper_, leads_);
+        if (!stopping_) services_.alerts->tick(std::move(snapshot), leads_);
     }
 
     // Starts `work` on the strand and returns what it reports; nothing after `timeout`.
@@ -365,6 +373,7 @@ private:
     std::unique_ptr<Repairs> repairs_;
     std::optional<FolderCleaner> cleaner_;
     struct {
+        std::optional<MachineAlerts> alerts;
         std::optional<MachineForecasts> forecasts;
         std::shared_ptr<void> drills;
         std::shared_ptr<void> producers;

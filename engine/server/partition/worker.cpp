@@ -4,6 +4,7 @@
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/common/env/real/helper_thread.h"
+#include "engine/common/env/real/time_account.h"
 #include "engine/common/env/real/worker_pool.h"
 #include "engine/common/wire/partition_codec.h"
 #include "engine/common/wire/senders.h"
@@ -445,6 +446,7 @@ Status runWorker(const MachineOptions& options, std::uint32_t partition)
     // The machine is about to restart with a new generation.
     if (partition >= partitionCountOf(here.roster))
         return Error{Errc::kStale, "the cluster no longer has " + partitionName(partition)};
+    const TimeAccountScope timed(here.self.name);
     PartitionWorker(options, std::move(here), partition).run();
 }
 

@@ -106,6 +106,10 @@ public:
     {
         replicas_->receive(partition, message);
     }
+    void showDiagnosis(Diagnosis diagnosis) override
+    {
+        replicas_->showDiagnosis(std::move(diagnosis));
+    }
 
 private:
     struct Connection {

@@ -4,6 +4,7 @@
 #include "engine/common/base/log.h"
 #include "engine/common/base/result.h"
 #include "engine/common/base/shared_bytes.h"
+#include "engine/common/model/diagnosis.h"
 
 #include <functional>
 
@@ -34,6 +35,8 @@ public:
     virtual void start(std::uint32_t partitions, Send send, LogSink log) = 0;
     // REQUIRES: start() has been called.
     virtual void receive(std::uint32_t partition, const SharedBytes& message) = 0;
+    // For the status tables of a cluster, whose partitions have none. REQUIRES: the same.
+    virtual void showDiagnosis(Diagnosis diagnosis) = 0;
 };
 
 }  // namespace foreshard::pg

@@ -13,7 +13,7 @@ namespace {
 using std::to_string;
 
 constexpr std::int64_t kFirstRelationOid = 16'384;
-constexpr std::size_t kStatusTables = 3;
+constexpr std::size_t kStatusTables = 5;
 
 // A type in capitals applies to the names after it.
 sql::Output declareTable(const std::string& name, const char* columns)
@@ -41,6 +41,11 @@ std::vector<sql::Output> declareSystemTables()
                      "BIGINT partition shard checkpoint TIMESTAMP taken_at TEXT kind state reason "
                      "BIGINT frame source_offset bytes keys"),
         declareTable("forecasts", "BIGINT partition shard horizon_ms DOUBLE p10 p50 p90"),
+        declareTable(
+            "findings",
+            "TEXT code severity text advice TIMESTAMP since BIGINT stage line TEXT machine"),
+        declareTable("incidents",
+                     "BIGINT id TIMESTAMP began_at ended_at TEXT code severity text effect"),
         declareTable("$relations", "BIGINT oid TEXT name BOOLEAN is_view"),
         declareTable("$columns",
                      "BIGINT relation TEXT table_name BOOLEAN is_view BIGINT number TEXT name "
@@ -106,6 +111,32 @@ void addStatusRows(const std::string& table, const std::string& partition,
                         to_string(one.offset), to_string(one.bytes), to_string(one.keys)});
 }
 
+Result<TextRows> diagnosisRows(bool ofIncidents, ViewStore& store, const MayWait& mayWait)
+{
+    Diagnosis diagnosis = store.clusterDiagnosis();
+    if (!diagnosis.isKnown()) {
+        FS_TRY(const auto partitions, store.status(mayWait));
+        if (!partitions.empty()) diagnosis = partitions.front().diagnosis;
+    }
+    const auto time = [](WallMillis ms) {
+        return sql::isoTimestamp(ms, {sql::TypeKind::kTimestamp});
+    };
+    const auto number = [](std::uint32_t n) { return n == 0 ? "" : to_string(n); };
+    TextRows rows;
+    if (!ofIncidents) {
+        for (const Finding& one : diagnosis.findings)
+            rows.push_back({one.code, nameOf(one.severity), one.text, one.advice, time(one.sinceMs),
+                            number(one.stage), number(one.line), one.machine});
+        return rows;
+    }
+    for (const Incident& one : diagnosis.incidents) {
+        const IncidentCause& cause = one.causes.at(0);
+        rows.push_back({to_string(one.id), time(one.beganMs), one.isOver ? time(one.seenMs) : "",
+                        cause.code, nameOf(cause.severity), cause.text, one.effect});
+    }
+    return rows;
+}
+
 }  // namespace
 
 const std::vector<sql::Output>& systemTables()
@@ -131,6 +162,8 @@ Result<sql::RowPages> readSystemTable(const sql::Output& table, ViewStore& store
     } else if (table.name.starts_with('$')) {
         FS_TRY(const ViewList views, store.views(mayWait));
         rows = describeRelations(*views, store.dialect(), table.name == "$columns");
+    } else if (table.name.ends_with("findings") || table.name.ends_with("incidents")) {
+        FS_TRY(rows, diagnosisRows(table.name.ends_with("incidents"), store, mayWait));
     } else if (!table.name.empty()) {
         FS_TRY(const auto partitions, store.status(mayWait));
         for (std::size_t i = 0; i < partitions.size(); ++i)

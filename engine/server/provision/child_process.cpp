@@ -9,6 +9,7 @@
 #include <csignal>
 #include <fcntl.h>
 #include <spawn.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <thread>
 
@@ -109,6 +110,18 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::startSession(std::vector<std
     FS_TRY(UniqueFd output, replaceLog(log));
     FS_TRY(const pid_t process,
            spawnChild(std::move(arguments), {}, input, output, POSIX_SPAWN_SETSID));
+    return std::make_unique<ChildProcess>(process, UniqueFd(), std::move(output));
+}
+
+Result<std::unique_ptr<ChildProcess>> ChildProcess::startWithInput(
+    std::vector<std::string> arguments, std::vector<std::string> variables, BytesView input)
+{
+    const UniqueFd text(::memfd_create("input", MFD_CLOEXEC));
+    UniqueFd output(::memfd_create("output", MFD_CLOEXEC));
+    if (!text.valid() || !output.valid()) return posixError(errno, "start", arguments.front());
+    FS_TRY_STATUS(writeAt(text.get(), input, 0, "the input of " + arguments.front()));
+    FS_TRY(const pid_t process, spawnChild(std::move(arguments), std::move(variables), text, output,
+                                           POSIX_SPAWN_SETPGROUP));
     return std::make_unique<ChildProcess>(process, UniqueFd(), std::move(output));
 }
 

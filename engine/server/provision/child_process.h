@@ -1,6 +1,7 @@
 #pragma once
 // A child in its own process group, with an empty signal mask and its output in a log file. Its
 // standard input is a pipe, which closes when this process exits or restarts in place.
+#include "engine/common/base/bytes.h"
 #include "engine/common/base/result.h"
 #include "engine/common/base/time.h"
 #include "engine/common/env/real/unique_fd.h"
@@ -23,6 +24,10 @@ public:
     static Result<std::unique_ptr<ChildProcess>> startSession(std::vector<std::string> arguments,
                                                               const UniqueFd& input,
                                                               const std::string& log);
+    // With `input` instead of the pipe, and its output in memory, so that it needs no disk.
+    static Result<std::unique_ptr<ChildProcess>> startWithInput(std::vector<std::string> arguments,
+                                                                std::vector<std::string> variables,
+                                                                BytesView input);
     ChildProcess(pid_t process, UniqueFd input, UniqueFd log);
     // Kills the process group, unless the child has exited or was released.
     ~ChildProcess();

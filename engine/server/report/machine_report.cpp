@@ -2,6 +2,7 @@
 
 #include "engine/server/report/text_line.h"
 #include "engine/common/model/machine_silence.h"
+#include "engine/common/model/maintenance.h"
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>
@@ -38,6 +39,7 @@ Json machinesJson(const ClusterSnapshot& snapshot)
 {
     Json machines = Json::array();
     for (const MachineSnapshot& machine : snapshot.machines) {
+        const StopVerdict stop = stopVerdictOf(snapshot, machine.name);
         machines.push_back({{"name", machine.name},
                             {"address", machine.address},
                             {"host", machine.place.host},
@@ -49,7 +51,10 @@ Json machinesJson(const ClusterSnapshot& snapshot)
                             {"last_heard_ms", machine.lastHeardMs},
                             {"member", machine.member},
                             {"leaving", machine.leaving},
-                            {"leads", machine.leads}});
+                            {"leads", machine.leads},
+                            {"safe_to_stop", stop.safety != StopSafety::kUnsafe},
+                            {"ready_to_stop", stop.safety == StopSafety::kReady},
+                            {"stop_verdict", stop.text}});
     }
     return machines;
 }

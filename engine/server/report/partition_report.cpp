@@ -4,6 +4,7 @@
 #include "engine/common/model/scaling/failover_times.h"
 #include "engine/common/model/scaling/recovery_target.h"
 #include "engine/server/report/capacity_report.h"
+#include "engine/server/report/diagnosis_report.h"
 #include "engine/server/report/machine_report.h"
 #include "engine/server/report/report_json.h"
 #include "engine/server/report/source_report.h"
@@ -119,8 +120,8 @@ std::string partitionedStatusText(const ClusterSnapshot& snapshot)
     const std::string forecasts = (gate.empty() ? "" : "\npredictor: " + gate)
                                   + (gain.isKnown() ? "\nintervals: " + describe(gain) : "")
                                   + capacitySummary(snapshot.capacity);
-    return summaryLine(snapshot) + forecasts + "\n\n" + machinesTable(snapshot)
-           + replicationLine(snapshot) + recoveryLines(snapshot)
+    return summaryLine(snapshot) + diagnosisLines(snapshot) + forecasts + "\n\n"
+           + machinesTable(snapshot) + replicationLine(snapshot) + recoveryLines(snapshot)
            + line("balancing: %s\n\n", nameOf(snapshot.balance)) + partitionLines(snapshot);
 }
 

@@ -1,5 +1,6 @@
 #include "engine/server/report/report_json.h"
 
+#include "engine/common/model/commit_latency.h"
 #include "engine/server/report/capacity_report.h"
 #include "engine/server/report/machine_report.h"
 #include "engine/server/report/operator_report.h"
@@ -12,6 +13,8 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/policy_text.h"
 #include "engine/common/model/version_skew.h"
+#include "engine/server/report/diagnosis_report.h"
+#include "engine/server/report/shard_tables.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -24,7 +27,6 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 double shareOf(Ppm load) { return static_cast<double>(load) / kOneNode; }
-double percentOf(Ppm load) { return 100 * shareOf(load); }
 
 Json checkpointJson(const CheckpointInfo& info)
 {
@@ -314,6 +316,8 @@ Json fullJson(const ClusterSnapshot& s)
     json["capacity"] = capacityJson(s.capacity);
     if (s.job.phase != JobPhase::kUnmanaged) json["job"] = jobJson(s.job);
     json["events"] = eventsJson(s);
+    json["diagnosis"] = diagnosisJson(s);
+    json["incidents"] = incidentsJson(s);
     return json;
 }
 
@@ -321,92 +325,6 @@ Json fullJson(const ClusterSnapshot& s)
 std::string dump(const Json& json)
 {
     return json.dump(2, ' ', false, Json::error_handler_t::replace);
-}
-
-std::string standbyOf(const ShardSnapshot& shard)
-{
-    if (!shard.hasStandby) return {};
-    return line("  standby on node %u%s", shard.standby.value,
-                shard.standbyReady ? "" : ", catching up");
-}
-
-std::string busiestKeyOf(const ShardSnapshot& shard)
-{
-    constexpr Ppm kWorthAWord = kOneNode / 5;
-    if (shard.hottestKey.empty() || shard.hottestShare < kWorthAWord) return {};
-    return line("  %.0f %% of its records have key '%s'", percentOf(shard.hottestShare),
-                printable(shard.hottestKey).c_str());
-}
-
-int shardWidth(const ClusterSnapshot& s) { return s.partitions.size() > 1 ? 9 : 5; }
-
-std::string shardLines(const ClusterSnapshot& s)
-{
-    std::string out =
-        line("%*s %5s %6s %-10s %-7s %11s %9s %8s %10s %9s %9s %12s %8s %10s\n", shardWidth(s),
-             "shard", "node", "epoch", "state", "class", "predicted", "actual", "rec/s", "kB/s",
-             "us/rec", "interval", "buffered", "recovery", "applied");
-    if (!s.stages.empty()) out.insert(0, "stage ");
-    for (const ShardSnapshot& shard : s.shards) {
-        if (!s.stages.empty()) out += line("%5u ", shard.stage);
-        const bool measured = shard.recordsApplied > 0;
-        const double micros = shard.nanosPerRecord / 1000;
-        const std::string cost = measured ? line("%.*f", micros < 100 ? 2 : 0, micros) : "-";
-        out += line(
-            "%*u %5u %6llu %-10s %-7s %9.3g %% %7.3g %% %8.0f %10.1f %9s %6u ms %9.1f kB "
-            "%5lld ms %10llu%s\n",
-            shardWidth(s), shard.id.value, shard.node.value,
-            static_cast<unsigned long long>(shard.epoch.value),
-            nameOf(shard.state), nameOf(shard.loadClass), percentOf(shard.predicted),
-            percentOf(shard.actual), shard.recordsPerSecond, shard.bytesPerSecond / 1000,
-            cost.c_str(), shard.intervalMs, static_cast<double>(shard.bufferedBytes) / 1000.0,
-            static_cast<long long>(shard.recoveryEstimateMs),
-            static_cast<unsigned long long>(shard.recordsApplied),
-            (busiestKeyOf(shard) + standbyOf(shard)).c_str());
-    }
-    return out;
-}
-
-std::string nodeLines(const ClusterSnapshot& s)
-{
-    std::string out = line("%5s %-9s %6s %8s %8s %9s %10s %11s\n", "node", "state", "shards", "cpu",
-                           "load", "waiting", "recovery", "incarnation");
-    for (const NodeSnapshot& node : s.nodes) {
-        double waiting = 0;
-        std::int64_t backMs = 0;  // the last of its shards, if it died now
-        for (const ShardSnapshot& shard : s.shards) {
-            if (shard.node != node.id) continue;
-            waiting += shareOf(shard.waiting);
-            backMs = std::max(backMs, shard.recoveryEstimateMs);
-        }
-        out += line("%5u %-9s %6u %6.3g %% %6.3g %% %7.2f s %7lld ms %11u%s%s\n", node.id.value,
-                    nameOf(node.state), node.shards, percentOf(node.cpu), percentOf(node.load),
-                    waiting, static_cast<long long>(backMs), node.incarnation,
-                    placeText(node).c_str(), node.cordoned ? "  cordoned" : "");
-        if (node.spilledBytes == 0) continue;
-        out += line("      state: %.1f MB resident, %.1f MB spilled\n",
-                    static_cast<double>(node.residentBytes) / 1e6,
-                    static_cast<double>(node.spilledBytes) / 1e6);
-    }
-    return out;
-}
-
-std::string checkpointLines(const ClusterSnapshot& s)
-{
-    std::string out = line("%8s %*s %8s %10s %-6s %8s %8s %9s %-8s %s\n", "id", shardWidth(s),
-                           "shard", "n", "offset", "kind", "keys", "bytes", "ms", "state",
-                           "reason");
-    for (const CheckpointInfo& info : s.checkpoints) {
-        out += line("%8llu %*u %8llu %10llu %-6s %8llu %8llu %9.2f %-8s %s\n",
-                    static_cast<unsigned long long>(info.id.value), shardWidth(s), info.shard.value,
-                    static_cast<unsigned long long>(info.n),
-                    static_cast<unsigned long long>(info.offset), nameOf(info.kind),
-                    static_cast<unsigned long long>(info.keys),
-                    static_cast<unsigned long long>(info.bytes),
-                    static_cast<double>(info.snapshotMicros + info.storeMicros) / 1000.0,
-                    nameOf(info.state), nameOf(info.reason));
-    }
-    return out;
 }
 
 std::string eventLines(const ClusterSnapshot& s)
@@ -509,7 +427,7 @@ std::string statusText(const ClusterSnapshot& s)
 {
     if (!s.partitions.empty()) return partitionedStatusText(s);
     const std::string& problem = s.source.problem.empty() ? s.sink.problem : s.source.problem;
-    return summaryLine(s) + (problem.empty() ? "" : "\nPROBLEM: " + problem)
+    return summaryLine(s) + diagnosisLines(s) + (problem.empty() ? "" : "\nPROBLEM: " + problem)
            + "\nshard map version " + std::to_string(s.raft.commit)
            + " (for --expect-version)\npredictor: " + s.predictor.gate + scoreText(s.predictor)
            + "\nintervals: " + textOf(s.policy) + promiseText(s)
@@ -536,13 +454,15 @@ std::string statusPartText(const ClusterSnapshot& s, const std::string& part)
     if (part == "stages") return stageLines(s);
     if (part == "capacity") return capacityLines(s.capacity);
     if (part == "drills") return drillLines(s);
+    if (part == "diagnosis") return diagnosisText(s);
+    if (part == "incidents") return incidentLines(s);
     return statusText(s);
 }
 
 std::string summaryLine(const ClusterSnapshot& s)
 {
     const bool over = isOver(s);
-    const LatencySnapshot& latency = over ? s.latencyOfRun : s.latency;
+    const LatencySnapshot& latency = latencyToCommit(s, over);
     // A bucket's upper bound: 0 only when nothing was measured.
     const std::string p99 = latency.max == 0
                                 ? "not measured"

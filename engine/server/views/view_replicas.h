@@ -31,6 +31,16 @@ public:
     Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
                                   const MayWait& mayWait) override;
     Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) override;
+    Diagnosis clusterDiagnosis() override
+    {
+        const Lock lock(mutex_);
+        return diagnosis_;
+    }
+    void showDiagnosis(Diagnosis diagnosis)
+    {
+        const Lock lock(mutex_);
+        diagnosis_ = std::move(diagnosis);
+    }
 
 private:
     struct Replica;
@@ -56,6 +66,7 @@ private:
     std::map<Bytes, std::shared_ptr<Replica>> replicas_;  // by encodeView()
     std::uint64_t statusWanted_ = 0;                      // the number of the newest request
     std::vector<ViewMessage> statuses_ = std::vector<ViewMessage>(options_.partitions);
+    Diagnosis diagnosis_;
     StrandThread strand_{"fs-replicas"};
 };
 

@@ -30,6 +30,8 @@ public:
                                           const MayWait& mayWait) = 0;
     // By partition.
     virtual Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) = 0;
+    // That of a cluster; unknown for one process, whose status has it. Never blocks.
+    virtual Diagnosis clusterDiagnosis() { return {}; }
 };
 
 }  // namespace foreshard

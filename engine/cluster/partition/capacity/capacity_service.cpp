@@ -23,7 +23,8 @@ struct Sizing {
     Sizing(const CapacityHost& host, const CoordinatorPort& port)
         : settings(host.settings),
           archive(port.log.state(),
-                  {settings.clock, true, [&strand = port.env.strand] { return strand.wallNow(); }}),
+                  {settings.clock, true, [&strand = port.env.strand] { return strand.wallNow(); },
+                   host.onLoadHistory}),
           keeper(archive, {settings.autoscale, settings.provisionDelay, CapacityCore::kNodesMax,
                            port.env.random.next() >> 1U}),
           sizer(port.view, host.ordinal, settings.provisionTimeout + settings.provisionDelay)

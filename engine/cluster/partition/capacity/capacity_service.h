@@ -32,6 +32,7 @@ struct CapacityHost {
     std::function<void(std::uint32_t count)> scale = {};
     std::function<std::optional<Status>()> outcome = {};
     std::function<void()> onTick = {};  // while this machine is the coordinator
+    std::function<void(const LoadSeries&)> onLoadHistory = {};  // see LoadArchive
 };
 
 // `host` outlives the service.

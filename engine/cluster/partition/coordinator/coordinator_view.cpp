@@ -211,6 +211,8 @@ void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
         events_.push_back(
             {event.severity, event.code, partitionName(id) + ": " + textInCluster(id, event.text)});
     }
+    for (HotKey& key : summary.hotKeys)
+        key.shard = shardInCluster(id, key.shard);
     row.recordsApplied = summary.recordsApplied =
         std::max(summary.recordsApplied, before.recordsApplied);
     if (row.state == PartitionState::kRunning) {

@@ -207,7 +207,8 @@ void GuestCore::takeBack(const PartitionTable& draft, PartitionAssignment& row,
     const std::ptrdiff_t others = workingNodes(row) - 1;
     const GuestReport& report = currentReport(row);
     // A report never says `saturated` while a shard moves, which takes long with a backlog.
-    const bool lags = view_.partitions()[row.partition].summary.flow.lagMs >= kCalmLagMax / 1ms;
+    const ClusterSnapshot& summary = view_.partitions()[row.partition].summary;
+    const bool lags = summary.partitions.front().lagMs >= kCalmLagMax / 1ms;
     const bool isCalm =
         !report.saturated && !lags
         && report.operatorLoad < known.nodeSize * static_cast<double>(kCalm * others);

@@ -77,6 +77,7 @@ MachineDoor::Heard PartitionMachine::Parts::hooks()
         if (options.onNoLeader) options.onNoLeader();
     };
     heard.led = options.onLeaderHeard;
+    heard.overheard = options.onClientMessage;
     return heard;
 }
 

@@ -33,6 +33,8 @@ public:
         std::function<void(HistoryEntry)> onHistory = {};
         std::function<void()> onLeaderHeard = {};           // several times a second
         std::vector<MakeCoordinatorService> services = {};  // recreated for each term
+        // See MachineDoor::Heard::overheard.
+        std::function<void(const std::string&, const SharedBytes&)> onClientMessage = {};
         // For RosterKeeper::NodeRules; empty: no machine is.
         std::function<bool(const Machine&)> isProvisioned = {};
         // Asked again and again while this machine leads without a coordinator; empty: it may.

@@ -55,7 +55,7 @@ PartitionSnapshot partitionRowOf(const ClusterSnapshot& engine, NodeId home)
     if (row.inputCount > kInputsNamed) row.inputs += ", ...";
     row.recordsPerSecond = engine.recordsPerSecond;
     row.lagRecords = engine.flow.unreadRecords + engine.flow.unappliedRecords;
-    row.lagMs = engine.flow.lagMs;
+    row.lagMs = engine.flow.inputLagMs;
     row.p99Micros = engine.latency.p99;
     for (const ShardSnapshot& shard : engine.shards) {
         if (shard.node != home) continue;
@@ -158,6 +158,10 @@ void mergeSource(SourceSnapshot& total, const SourceSnapshot& one)
     SourceSight& sight = total.sight;
     addMembers(sight, one.sight, &SourceSight::partCount, &SourceSight::lag,
                &SourceSight::retainedBytes);
+    // A partition without unread input keeps the time of its last message.
+    if (one.sight.lag > 0 && one.sight.expiresMs != 0
+        && (sight.expiresMs == 0 || one.sight.expiresMs < sight.expiresMs))
+        sight.expiresMs = one.sight.expiresMs;
     if (sight.unit.empty()) sight.unit = one.sight.unit;
     if (sight.waitingFor.empty()) sight.waitingFor = one.sight.waitingFor;
     sight.parts.insert(sight.parts.end(), one.sight.parts.begin(), one.sight.parts.end());
@@ -202,11 +206,15 @@ void mergeInto(ClusterSnapshot& total, const ClusterSnapshot& one)
     using F = FlowSnapshot;
     addMembers(total.flow, one.flow, &F::readPerSecond, &F::writtenPerSecond, &F::unreadRecords,
                &F::unappliedRecords, &F::shardsBlocked);
-    maxMembers(total.flow, one.flow, &F::measured, &F::lagMs, &F::sourceBlocked);
+    maxMembers(total.flow, one.flow, &F::measured, &F::lagMs, &F::sourceBlocked, &F::inputLagMs,
+               &F::sinkLagMs);
+    total.time.insert(total.time.end(), one.time.begin(), one.time.end());
+    total.hotKeys.insert(total.hotKeys.end(), one.hotKeys.begin(), one.hotKeys.end());
     total.sink.pendingBytes += one.sink.pendingBytes;
     if (total.sink.problem.empty()) {
         total.sink.problem = one.sink.problem;
         total.sink.problemCode = one.sink.problemCode;
+        total.sink.isSlow = one.sink.isSlow;
     }
     mergeSource(total.source, one.source);
     mergeJob(total, one);
@@ -264,6 +272,8 @@ void markStopped(ClusterSnapshot& summary)
         table.recordsPerSecond = 0;
     summary.sink.problem.clear();
     summary.nodes.clear();
+    summary.time.clear();
+    summary.hotKeys.clear();
     for (StageSnapshot& stage : summary.stages)
         stage.rowsInPerSecond = stage.rowsOutPerSecond = 0;
     for (PartitionSnapshot& row : summary.partitions) {
@@ -311,6 +321,7 @@ ClusterSnapshot mergeSummaries(const std::vector<const ClusterSnapshot*>& summar
         summaries, [](const ClusterSnapshot* one) { return one->state != EngineState::kStarting; });
     if (first == summaries.end()) return {};
     ClusterSnapshot total = **first;
+    if (total.source.sight.lag == 0) total.source.sight.expiresMs = 0;
     for (const ClusterSnapshot* one : summaries)
         if (one != *first) mergeInto(total, *one);
     keepMostLagging(total.source.sight.parts, SourceSight::kPartsMax);

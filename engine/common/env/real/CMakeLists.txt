@@ -23,6 +23,8 @@ fs_add_module(engine_env_real
         strand_thread.cpp
         system_random.cpp
         thread_reserve.cpp
+        thread_timer.cpp
+        time_account.cpp
         whole_file.cpp
         worker_pool.cpp
         write_times.cpp

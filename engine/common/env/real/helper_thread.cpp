@@ -1,6 +1,7 @@
 #include "engine/common/env/real/helper_thread.h"
 
 #include "engine/common/env/real/thread_reserve.h"
+#include "engine/common/env/real/time_account.h"
 
 #include <csignal>
 #include <pthread.h>
@@ -16,7 +17,7 @@ void nameThisThread(const std::string& name)
 
 std::thread startHelperThread(const std::string& name, std::function<void()> body)
 {
-    std::function<void()> named = [name, body = std::move(body)] {
+    std::function<void()> named = [name, body = withTimeAccount(name, std::move(body))] {
         nameThisThread(name);
         body();
     };

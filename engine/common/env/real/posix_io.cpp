@@ -2,6 +2,7 @@
 
 #include "engine/common/base/crash_point.h"
 #include "engine/common/base/made_bytes.h"
+#include "engine/common/base/timed_work.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -231,6 +232,7 @@ Status syncData(int fd, const std::string& path)
     // Not repeated on any error: the kernel may have thrown the pages away already, and a second
     // call would then report success.
     crashPoint("sync.before");
+    const TimedWork timed(WorkKind::kLogging);
     if (::fdatasync(fd) == 0) {
         crashPoint("sync.after");
         return {};

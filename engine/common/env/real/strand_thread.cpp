@@ -2,6 +2,7 @@
 
 #include "engine/common/base/check.h"
 #include "engine/common/env/real/helper_thread.h"
+#include "engine/common/env/real/time_account.h"
 
 #include <algorithm>
 #include <chrono>
@@ -31,9 +32,9 @@ Instant readClock() { return {duration_cast<Nanos>(Clock::now() - processStart()
 
 StrandThread::StrandThread(const std::string& name)
 {
-    thread_ = std::thread([this, name] {
+    thread_ = std::thread([name, body = withTimeAccount(name, [this] { run(); })] {
         nameThisThread(name);
-        run();
+        body();
     });
     threadId_ = thread_.get_id();
     FS_CHECK(pthread_getcpuclockid(thread_.native_handle(), &clock_) == 0);

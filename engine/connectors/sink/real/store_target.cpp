@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/real/store_target.h"
 
+#include "engine/common/base/timed_work.h"
 #include "engine/common/env/real/helper_thread.h"
 #include "engine/connectors/sink/store_session.h"
 #include "engine/common/wire/output_codec.h"
@@ -61,6 +62,12 @@ void takeWork(Shared& shared, Work& work)
     }
 }
 
+Status timedWrite(StoreSession& session, Work& work)
+{
+    const TimedWork timed(WorkKind::kSinks);
+    return session.write(work.batches);
+}
+
 void serve(Shared& shared, StoreSession& session)
 {
     std::unique_lock lock(shared.mutex);
@@ -70,7 +77,7 @@ void serve(Shared& shared, StoreSession& session)
         takeWork(shared, work);
         shared.busySince = Clock::now();
         lock.unlock();
-        const Status status = session.write(work.batches);
+        const Status status = timedWrite(session, work);
         lock.lock();
         shared.busySince.reset();
         shared.attempted = true;
@@ -186,8 +193,9 @@ public:
     {
         const std::lock_guard lock(shared_->mutex);
         SinkStatus status = shared_->status;
-        if (status.problem.empty() && shared_->busySince
-            && Clock::now() - *shared_->busySince > kSlow)
+        status.isSlow = status.problem.empty() && shared_->busySince
+                        && Clock::now() - *shared_->busySince > kSlow;
+        if (status.isSlow)
             status.problem =
                 "no reply for several seconds: the server is unavailable or slow, or a lock is "
                 "held: writing resumes automatically";

@@ -1,6 +1,7 @@
 #include "engine/dataflow/edge/stages/stage_cutter.h"
 
 #include "engine/common/base/split_mix.h"
+#include "engine/common/base/timed_work.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/row_reader.h"
@@ -251,6 +252,7 @@ CutBlock StageCutter::cutOutputs(std::size_t stage, std::span<const StageOutput>
                                  const Routing& routing) const
 {
     FS_CHECK(stage < plan_->stages.size());
+    const TimedWork timed(WorkKind::kShuffle);
     CutBlock out;
     std::vector<sql::RowBatch> rows(plan_->stages.size());
     rows[stage] = sql::RowBatch(plan_->stages[stage].columns);
@@ -289,6 +291,7 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
         out.valueErrors.emplace_back();
         std::uint64_t kept = 0;
         while (portions.hasMore()) {
+            const TimedWork timed(WorkKind::kOperators, index + 1);
             FS_TRY(std::vector<sql::RowBatch> batches, portions.next(routing.arrivalMs));
             kept += cutPortion(index, std::move(batches), records, limitsMs, routing, out);
         }
@@ -306,6 +309,7 @@ std::uint64_t StageCutter::cutPortion(std::uint32_t index, std::vector<sql::RowB
                                       std::span<const std::int64_t> limitsMs,
                                       const Routing& routing, CutBlock& out) const
 {
+    const TimedWork timed(WorkKind::kShuffle);
     const sql::Stage& stage = plan_->stages[index];
     // A stage that only sends drops the rows that its receiver would drop.
     const sql::Stage* const receiver =

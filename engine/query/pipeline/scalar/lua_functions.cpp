@@ -1,5 +1,6 @@
 // The calls of CREATE FUNCTION ... LANGUAGE lua. The function's name and code precede its
 // arguments.
+#include "engine/common/base/timed_work.h"
 #include "engine/connectors/format/utf8.h"
 #include "engine/query/operator/script_function.h"
 #include "engine/query/pipeline/scalar/function_table.h"
@@ -54,6 +55,7 @@ Result<Kernel> prepareLua(const Scalar& call)
     FS_TRY(const auto function,
            ScriptFunction::load(name, call.arguments[1].text, parameters, luaKindOf(call.type)));
     return Kernel([function, name](KernelCall& c) {
+        const TimedWork timed(WorkKind::kFunctions, 0, name);
         std::ranges::fill(c.out.texts, kNullText);
         std::ranges::fill(c.out.cells, kNullCell);
         std::vector<ScriptFunction::Value> arguments(c.in.size() - kLuaSettings);

@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/steps/step_chain.h"
 
 #include "engine/common/base/overloaded.h"
+#include "engine/common/base/timed_work.h"
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/steps/selection.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
@@ -119,6 +120,7 @@ public:
         LookupRunner runner;
         runner.outer_ = step.outer || step.numbersMatches;
         runner.numbers_ = step.numbersMatches;
+        runner.name_ = step.table;
         FS_TRY(runner.table_, open(step));
         for (const Scalar& key : step.keys) {
             FS_TRY(Evaluator evaluator, Evaluator::compile(key));
@@ -132,6 +134,7 @@ public:
 
     Status operator()(RowBatch& batch, ValueContext& context, std::int64_t /*arrivalMs*/) const
     {
+        const TimedWork timed(WorkKind::kLookups, 0, name_);
         RowBatch keys;
         keys.origins = batch.origins;
         for (const Evaluator& key : keys_)
@@ -205,6 +208,7 @@ private:
         pickValues(matches, picked);
     }
 
+    std::string name_;
     std::shared_ptr<LookupTable> table_;
     std::vector<Evaluator> keys_;
     std::optional<Evaluator> condition_;

@@ -5,6 +5,7 @@
 #include "engine/query/pipeline/stage_snapshots.h"
 #include "engine/query/pipeline/steps/source_rows.h"
 #include "engine/query/pipeline/table/output_rows.h"
+#include "engine/query/pipeline/table/sql_lines.h"
 #include "engine/query/pipeline/table/table_options.h"
 
 namespace foreshard {
@@ -38,6 +39,8 @@ JobDescription describeJob(const sql::Plan& plan)
     job.query = plan.text;
     job.storedPlan = sql::encodePlan(plan);
     job.stages = sql::stageSnapshots(plan);
+    sql::locateStages(plan.text, job.stages);
+    job.functions = sql::locateFunctionCalls(plan.text);
     job.keepsFinalRows = true;
     for (const sql::Output& output : plan.outputs) {
         const Result<std::string> sink = sql::sinkOfTable(output.options, output.name);

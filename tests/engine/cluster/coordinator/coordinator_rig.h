@@ -27,7 +27,7 @@ struct MeteredWorker {
         usage.processCpu += part(otherThreads + operatorCpu);
         usage.operatorCpu += part(operatorCpu);
         usage.operatorBusy += part(operatorCpu + waiting);
-        engine.flow.lagMs = lagMs;
+        engine.flow.lagMs = engine.flow.inputLagMs = lagMs;
         ClusterSnapshot summary = summarizeWorker(std::move(engine));
         load.complete(summary, usage);
         return summary;
@@ -174,7 +174,7 @@ struct ScriptedMachine final : Network, PartitionWorkers {
         made.sink.rows = script.sinkRows;
         made.recoveriesDone = 1;
         made.latency.p99 = partition;
-        made.flow.lagMs = script.lagMs;
+        made.flow.lagMs = made.flow.inputLagMs = script.lagMs;
         made.shards.emplace_back().state =
             script.restoring.contains(partition) ? ShardState::kRestoring : ShardState::kLive;
         made.stages.emplace_back().figures.stateBytes = script.stateBytes;

@@ -1,0 +1,104 @@
+#include "engine/server/alerts/alert_sender.h"
+
+#include "engine/common/model/spoken_numbers.h"
+#include "engine/server/provision/child_process.h"
+#include "engine/server/report/diagnosis_report.h"
+
+#include <curl/curl.h>
+#include <nlohmann/json.hpp>
+#include <span>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kDeliveryTimeout = 10s;
+constexpr Nanos kCancelledWithin = 50ms;
+
+Notification notificationWith(const std::string& job, const char* state, const std::string& text,
+                              nlohmann::ordered_json incident)
+{
+    const std::string line = job + ": " + text;
+    const nlohmann::ordered_json json{
+        {"text", line}, {"job", job}, {"state", state}, {"incident", std::move(incident)}};
+    return {line, json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace)};
+}
+
+std::size_t discardReply(char*, std::size_t, std::size_t bytes, void*) { return bytes; }
+
+int isCancelled(void* cancelled, curl_off_t, curl_off_t, curl_off_t, curl_off_t)
+{
+    return *static_cast<const std::atomic<bool>*>(cancelled) ? 1 : 0;
+}
+
+Status postToWebhook(const std::string& url, const std::string& json,
+                     const std::atomic<bool>& cancelled)
+{
+    const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), curl_easy_cleanup);
+    const std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers(
+        curl_slist_append(nullptr, "Content-Type: application/json"), curl_slist_free_all);
+    if (!headers || !handle) return Error{Errc::kUnavailable, "libcurl cannot start a request"};
+    curl_slist_append(headers.get(), "Expect:");
+    CURL* const easy = handle.get();
+    curl_easy_setopt(easy, CURLOPT_URL, url.c_str());
+    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers.get());
+    curl_easy_setopt(easy, CURLOPT_POSTFIELDS, json.c_str());
+    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discardReply);
+    curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
+    curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, isCancelled);
+    curl_easy_setopt(easy, CURLOPT_XFERINFODATA, &cancelled);
+    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, long{kDeliveryTimeout / 1ms});
+    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(easy, CURLOPT_USERAGENT, "foreshard");
+    if (const CURLcode code = curl_easy_perform(easy); code != CURLE_OK)
+        return Error{Errc::kUnavailable, curl_easy_strerror(code)}.withAdvice(
+            "check the address and the server");
+    long status = 0;
+    curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+    if (status / 100 == 2) return {};
+    return Error{Errc::kUnavailable, "it answers with HTTP " + std::to_string(status)}.withAdvice(
+        "check the address and the server's log");
+}
+
+Status runCommand(const std::string& command, const Notification& notification,
+                  const std::atomic<bool>& cancelled)
+{
+    FS_TRY(const auto shell, ChildProcess::startWithInput({"/bin/sh", "-c", command},
+                                                          {"FORESHARD_ALERT=" + notification.text},
+                                                          notification.json + '\n'));
+    for (Nanos left = kDeliveryTimeout; !shell->wait(kCancelledWithin); left -= kCancelledWithin)
+        if (left <= Nanos{0} || cancelled)
+            return Error{Errc::kTimeout, "it took more than 10 s, and was killed"};
+    if (shell->succeeded()) return {};
+    return Error{Errc::kUnavailable, "it " + shell->exitText()};
+}
+
+}  // namespace
+
+Notification notificationOf(const std::string& job, const Incident& incident)
+{
+    const IncidentCause& cause = incident.causes.front();
+    std::string text = cause.text;
+    if (incident.isOver)
+        text = "resolved after " + spokenSpan(incident.seenMs - incident.beganMs) + ": " + text;
+    for (const IncidentCause& other : std::span(incident.causes).subspan(1))
+        text += "; also " + other.text;
+    text += "; " + incident.effect;
+    return notificationWith(job, incident.isOver ? "resolved" : "firing", text,
+                            incidentJson(incident));
+}
+
+Notification testNotificationOf(const std::string& job)
+{
+    return notificationWith(job, "test", "this is a test of Foreshard's alerts", nullptr);
+}
+
+Status sendNotification(const AlertSettings& settings, const Notification& notification,
+                        const std::atomic<bool>& cancelled)
+{
+    const Status sent = settings.url.empty()
+                            ? runCommand(settings.command, notification, cancelled)
+                            : postToWebhook(settings.url, notification.json, cancelled);
+    return sent.during("notify " + settings.targetName());
+}
+
+}  // namespace foreshard

@@ -1,0 +1,1 @@
+fs_add_test(tst_diagnosis SOURCES tst_diagnosis.cpp DEPENDS fs_server_diagnosis fs_server_report)

@@ -1,0 +1,190 @@
+// The rules of the diagnosis, incidents, the support bundle and the verdict on stopping a machine.
+#include "engine/common/model/finding_codes.h"
+#include "engine/common/model/stop_preparation.h"
+#include "engine/server/diagnosis/diagnosis_core.h"
+#include "engine/server/diagnosis/incident_book.h"
+#include "engine/server/report/support_bundle.h"
+
+#include <QtTest>
+
+using namespace foreshard;
+
+namespace {
+
+constexpr WallMillis kDiagnosedFromMs = 1'800'000'000'000;
+
+ClusterSnapshot runningJob()
+{
+    ClusterSnapshot status;
+    status.state = EngineState::kRunning;
+    status.wallMs = kDiagnosedFromMs;
+    status.uptimeSeconds = 100;
+    status.flow.measured = true;
+    return status;
+}
+
+// `lagAt(second)` is in seconds.
+Diagnosis diagnosisAfter(int seconds, ClusterSnapshot status, const auto& lagAt)
+{
+    DiagnosisCore core;
+    Diagnosis diagnosis;
+    for (int second = 0; second <= seconds; ++second, status.wallMs += 1000) {
+        status.flow.lagMs = 1000 * lagAt(second);
+        diagnosis = core.observe(status, {});
+    }
+    return diagnosis;
+}
+
+void observeFor(IncidentBook& book, WallMillis& nowMs, int seconds, std::vector<Finding> findings)
+{
+    for (Finding& one : findings)
+        one.sinceMs = nowMs;
+    for (int second = 0; second < seconds; ++second, nowMs += 1000)
+        book.observe({.nowMs = nowMs, .findings = findings, .lagMs = 5000, .newId = 7});
+}
+
+ClusterSnapshot threeControlMachines()
+{
+    ClusterSnapshot status = runningJob();
+    for (std::uint32_t i = 0; i < 3; ++i) {
+        MachineSnapshot& machine = status.machines.emplace_back();
+        machine.name = "m" + std::to_string(i);
+        machine.roles = "control,edge,node";
+        machine.member = machine.node = static_cast<int>(i);
+        machine.lastHeardMs = 10;
+        machine.leads = i == 0;
+        NodeSnapshot& node = status.nodes.emplace_back();
+        node.id = NodeId{i};
+        node.shards = 4;
+        node.load = kOneNode / 10;
+    }
+    return status;
+}
+
+}  // namespace
+
+class DiagnosisTest final : public QObject {
+    Q_OBJECT
+
+private Q_SLOTS:
+    void growingLag_isExplainedByWhatTakesTheTime_data()
+    {
+        QTest::addColumn<int>("kind");
+        QTest::addColumn<QString>("code");
+        const auto row = [](WorkKind kind, const char* code) {
+            QTest::newRow(code) << static_cast<int>(kind) << QString::fromLatin1(code);
+        };
+        row(WorkKind::kFunctions, finding::kSlowFunction);
+        row(WorkKind::kOperators, finding::kSlowStage);
+        row(WorkKind::kLookups, finding::kSlowLookup);
+        row(WorkKind::kSpill, finding::kSpilling);
+        row(WorkKind::kLogging, finding::kSlowDisk);
+        row(WorkKind::kProcessor, finding::kStarvedMachine);
+    }
+    void growingLag_isExplainedByWhatTakesTheTime()
+    {
+        QFETCH(int, kind);
+        ClusterSnapshot status = runningJob();
+        status.time = {{.kind = static_cast<WorkKind>(kind), .load = kOneNode / 100 * 94},
+                       {.kind = WorkKind::kParsing, .load = kOneNode / 100 * 6}};
+        const Diagnosis diagnosis = diagnosisAfter(20, status, std::identity());
+        QCOMPARE(diagnosis.findings.size(), 1U);
+        QTEST(QString::fromStdString(diagnosis.findings[0].code), "code");
+        QVERIFY(diagnosis.summary.starts_with("20 s behind and growing: "));
+    }
+
+    void slowSink_onABusyMachine_isNotTakenForStarvation()
+    {
+        ClusterSnapshot status = runningJob();
+        status.flow.shardsBlocked = 1;
+        status.time = {{.kind = WorkKind::kSinks, .load = kOneNode},
+                       {.kind = WorkKind::kProcessor, .load = kOneNode / 10 * 6}};
+        QCOMPARE(diagnosisAfter(20, status, std::identity()).findings.at(0).code,
+                 finding::kSlowSink);
+    }
+
+    void shortBursts_raiseNoAlert()
+    {
+        for (int seconds = 1; seconds < 40; ++seconds)
+            QVERIFY(diagnosisAfter(seconds, runningJob(), [](int at) {
+                        return at % 8;
+                    }).findings.empty());
+    }
+
+    void relatedAlerts_foldIntoOneIncidentWithItsTrueDuration()
+    {
+        IncidentBook book;
+        WallMillis now = kDiagnosedFromMs;
+        observeFor(book, now, 10, {{.code = finding::kMachineUnreachable}});
+        observeFor(book, now, 5, {});
+        observeFor(book, now, 16, {{finding::kPartitionDown, EventSeverity::kError}});
+        observeFor(book, now, 20, {});
+        QCOMPARE(book.incidents().size(), 1U);
+        const Incident incident = book.incidents()[0];
+        QVERIFY(incident.isOver);
+        QCOMPARE(incident.seenMs - incident.beganMs, 30'000);
+        QCOMPARE(incident.causes.at(0).code, finding::kPartitionDown);
+        QCOMPARE(incident.effect, "results were up to 5 s late");
+        QVERIFY(book.nextNotification(now).has_value());
+        IncidentBook other = book;
+        other.noteNotified(incident.id, incident.revision);
+        QVERIFY(book.merge(other.incidents()));
+        QVERIFY(!book.nextNotification(now).has_value());
+    }
+
+    void storedIncidents_ofFormat1_areRead()
+    {
+        const Incident incident{
+            9,    1000, 4000,   true, {{"hot-key", EventSeverity::kError, "a b", "c", 1000, 4000}},
+            3000, 2,    "late", 5,    4};
+        IncidentBook book;
+        book.merge({&incident, 1});
+        const Bytes stored = "1 1 9 1000 4000 1 1 7 hot-key2 3 a b1 c1000 4000 3000 2 4 late5 4 ";
+        QCOMPARE(QByteArray::fromStdString(book.encode()), QByteArray::fromStdString(stored));
+        QVERIFY(IncidentBook::decode(stored)->incidents() == book.incidents());
+        QVERIFY(!IncidentBook::decode("2" + stored.substr(1)).ok());
+    }
+
+    void supportBundle_hasNoValuesOrSecrets()
+    {
+        ClusterSnapshot status = threeControlMachines();
+        status.sink.uri = "postgres://u:canary@h/db";
+        status.sink.problem = "write to postgres://u:canary@h: Failing row contains (canary)";
+        status.shards.emplace_back().hottestKey = "canary";
+        status.diagnosis = {"behind: key 'canary'",
+                            {{finding::kHotKey, EventSeverity::kError, "key 'a' canary' is hot"}}};
+        const std::string bundle = supportBundleOf(
+            status, {{"m0", "2027-01-03T10:00:00Z WARN  sink: refused a row: canary\ncanary\n"}});
+        QVERIFY2(bundle.find("canary") == std::string::npos, bundle.c_str());
+        for (const char* kept : {"hot-key", "sink: refused a row", "\"m2\""})
+            QVERIFY2(bundle.find(kept) != std::string::npos, kept);
+    }
+
+    void stoppingAMachine_needsAQuorumAndRoomForItsLoad()
+    {
+        ClusterSnapshot status = threeControlMachines();
+        QCOMPARE(stopVerdictOf(status, "m1").safety, StopSafety::kAfterHandOver);
+        status.nodes[1].predicted = 2 * kOneNode;
+        QVERIFY(stopVerdictOf(status, "m1").text.find("110 % load") != std::string::npos);
+        status.machines[2].lastHeardMs = 60'000;
+        QVERIFY(stopVerdictOf(status, "m1").text.find("no quorum") != std::string::npos);
+    }
+
+    void preparingTheLeader_handsOverAndDrains()
+    {
+        ClusterSnapshot status = threeControlMachines();
+        StopPreparation preparation("m0");
+        QVERIFY(std::holds_alternative<TransferLeaderCommand>(
+            preparation.advance(status, 0).step.value()));
+        QVERIFY(!preparation.advance(status, 100).step);
+        std::swap(status.machines[0].leads, status.machines[1].leads);
+        QVERIFY(
+            std::holds_alternative<DrainCommand>(preparation.advance(status, 200).step.value()));
+        status.nodes[0].cordoned = true;
+        status.nodes[0].shards = 0;
+        QCOMPARE(preparation.advance(status, 300).safety, StopSafety::kReady);
+    }
+};
+
+QTEST_GUILESS_MAIN(DiagnosisTest)
+#include "tst_diagnosis.moc"
