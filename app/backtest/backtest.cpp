@@ -1,6 +1,8 @@
 #include "app/backtest/backtest.h"
 
 #include "app/backtest/input_arrivals.h"
+#include "app/backtest/warning_report.h"
+#include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/scaling/autoscale_text.h"
 #include "engine/server/report/text_line.h"
 
@@ -23,6 +25,7 @@ struct BacktestStep {
 struct BacktestReport {
     InputArrivals input;
     CapacityReport capacity;
+    WarningScores warnings;
     double nodeRate = 0;
     bool isNodeRateAssumed = false;
     std::uint64_t omitted = 0;        // records outside the trace
@@ -127,7 +130,8 @@ std::string backtestText(const BacktestReport& report)
            + " and starts in "
            + capacitySpanText(static_cast<std::int64_t>(report.leadSteps()) * report.stepMs())
            + line("\nTarget:  at most %g %% of records wait longer than ", 100 * terms.lateShare)
-           + capacitySpanText(terms.lateAfterMs) + "\n" + backtestNotes(report) + "\n";
+           + capacitySpanText(terms.lateAfterMs) + "\n" + backtestNotes(report) + "\n"
+           + warningScoresText(report.warnings) + "\n";
     if (report.isNodeRateAssumed)
         return out
                + "Any saving depends on how many nodes the job needs: pass --node-rate to see it. "
@@ -154,7 +158,8 @@ std::string backtestJson(const BacktestReport& report)
               {"network", report.capacity.network},
               {"saved_share", report.savedShare()},
               {"gate_open_share", report.capacity.study.openShare},
-              {"unattended", unattendedJson(report.capacity.study)}};
+              {"unattended", unattendedJson(report.capacity.study)},
+              {"warnings", warningScoresJson(report.warnings)}};
     for (const BacktestStep& step : report.steps) {
         root["steps"].push_back({{"time_ms", step.timeMs},
                                  {"records_per_second", step.rate},
@@ -176,6 +181,19 @@ Result<int> backtestStepMinutes(const std::string& text)
     return whole;
 }
 
+Result<std::string> backtestOfTrace(const BacktestOptions& options, int stepMinutes)
+{
+    FS_TRY(const Bytes text, PosixDisk().readWhole(options.trace));
+    const TraceOptions format{options.capacity.column, static_cast<double>(stepMinutes)};
+    FS_TRY(const LoadTrace trace, parseLoadTrace(options.trace, text, format));
+    const WarningScores scores = warningScoresOf(trace);
+    if (scores.scoredMinutes == 0)
+        return Error{Errc::kInvalid, "score the warnings on " + options.trace
+                                         + ": the trace is too short: use two weeks or more"};
+    if (!options.capacity.json) return warningScoresText(scores);
+    return nlohmann::ordered_json{{"warnings", warningScoresJson(scores)}}.dump(2) + "\n";
+}
+
 }  // namespace
 
 Result<std::string> runBacktest(const BacktestOptions& options)
@@ -184,6 +202,7 @@ Result<std::string> runBacktest(const BacktestOptions& options)
     if (std::isnan(options.nodeRate))
         return Error{Errc::kInvalid, "--node-rate is not a number: give records per second"};
     FS_TRY(const int stepMinutes, backtestStepMinutes(options.capacity.step));
+    if (!options.trace.empty()) return backtestOfTrace(options, stepMinutes);
     BacktestReport report;
     FS_TRY(report.input, countArrivals(options.job, options.capacity.watch));
     FS_TRY(const LoadTrace rates, rateTraceOf(report.input.counts, stepMinutes));
@@ -203,6 +222,7 @@ Result<std::string> runBacktest(const BacktestOptions& options)
     }
     FS_TRY(report.capacity, studyTrace(report.input.source, loads, capacity));
     addBacktestSteps(rates, report);
+    report.warnings = warningScoresOf(rates);
     return capacity.json ? backtestJson(report) : backtestText(report);
 }
 

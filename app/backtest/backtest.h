@@ -8,6 +8,7 @@ namespace foreshard {
 
 struct BacktestOptions {
     RunWords job;
+    std::string trace;              // instead of the job: only the warnings are scored
     CapacityBenchOptions capacity;  // without a trace
     double nodeRate = 0;            // records per second of a busy node; 0: see capacity.meanNodes
 };

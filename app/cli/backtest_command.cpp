@@ -16,6 +16,15 @@ void addBacktestCommand(CLI::App& app, int& exitCode)
     addJobOptions(*command, options->job);
     command->remove_option(command->get_option("--data"));
     CapacityBenchOptions& capacity = options->capacity;
+    CLI::Option* const source = command->get_option("--source");
+    CLI::Option* const trace =
+        addOption(*command, "--trace FILE", options->trace,
+                  "score only the warnings, on this CSV file of times and rates")
+            ->each([source](const std::string&) { source->required(false); })
+            ->excludes(source)
+            ->excludes("--sql", "--query");
+    addOption(*command, "--column NAME", capacity.column, "column of --trace (the last one)")
+        ->needs(trace);
     addOption(*command, "--node-rate N", options->nodeRate,
               "records per second that one busy node processes (default: a rate at which the "
               "input needs 20 nodes on average)")

@@ -25,6 +25,8 @@ constexpr auto kProbeEvery = std::chrono::milliseconds(500);
 constexpr auto kCommandMax = std::chrono::minutes(10);
 // A member that is cut off from the leader is asked for a second before the next one is.
 constexpr auto kSilenceOfMember = std::chrono::milliseconds(1'500);
+// After this, the answer of a machine that hears no leader is better than none.
+constexpr auto kLeaderAwaited = std::chrono::seconds(2);
 // Two signs of life are missing: an answer may have been lost with them.
 constexpr auto kGap = std::chrono::milliseconds(1'250);
 
@@ -84,6 +86,7 @@ public:
         const auto patience = kSilenceMax + static_cast<int>(others_) * kSilenceOfMember;
         while (!snapshot_) {
             if (Clock::now() - heardAt_ > patience) return silenceAt(endpoint_);
+            withoutLeader_ = command.withoutLeader && Clock::now() - dialedAt > kLeaderAwaited;
             probe(lock, [this] { return snapshot_ || reply_; });
             if (reply_) return Error{reply_->code, reply_->message};
         }
@@ -154,6 +157,7 @@ private:
         waiting_.at(0, 0);
         Command status;
         status.body = StatusCommand{};
+        status.withoutLeader = withoutLeader_;
         if (followsRelay_) send(status);
         status.partition = partition_;
         send(status);
@@ -218,6 +222,7 @@ private:
 
     std::string endpoint_;
     std::uint32_t partition_ = kNoPartition;
+    bool withoutLeader_ = false;
     std::size_t others_;                              // in the list, beside the first
     ProgressLine waiting_{"ctl", "", errorScreen()};  // e.g. for a restore
     std::mutex mutex_;                                // guards the next nine

@@ -2,7 +2,7 @@
 #include "app/cli/commands.h"
 #include "engine/common/model/scaling/release_command.h"
 #include "app/cli/ctl_client.h"
-#include "app/cli/ctl_job_command.h"
+#include "app/cli/ctl_on_call.h"
 #include "app/cli/moment.h"
 #include "app/cli/reply_output.h"
 #include "app/cli/run_settings.h"
@@ -209,8 +209,7 @@ int runDrill(const CtlFlags& flags, const DrillCommand& drill)
     if (reply == nullptr) return 1;
     const bool follows = reply->ok && !flags.dryRun && !flags.noWait;
     if (reply->ok && !flags.json) {
-        if (const int printed = printOut(shown(reply->message) + "\n"); printed != 0)
-            return printed;
+        if (const int code = printOut(shown(reply->message) + "\n"); code != 0) return code;
     }
     const std::optional<DrillSnapshot> card =
         follows ? followDrill(flags, drill, before) : std::nullopt;
@@ -579,6 +578,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     addLoadHistory(*ctl, flags, exitCode);
     const CtlConnection connection{flags->endpoint, flags->security, flags->json, flags->dryRun};
     addCtlJobCommands(*ctl, connection, exitCode);
+    addCtlOnCallCommands(*ctl, connection, exitCode);
     ctl->add_subcommand("tail", "show recent input records and output rows")
         ->callback([flags, &exitCode] { exitCode = tell(*flags, TailCommand{}); });
     CLI::App* command = ctl->add_subcommand("locate", "find a record or a key");

@@ -44,7 +44,8 @@ std::vector<HelpGroup> jobOptionGroups()
         {"Autoscaling",
          "--autoscale --autoscale-mode --max-wait --late-share --provisioner --provision-timeout"},
         {"Forecasting", "--predictor --model --capacity-model --model-key"},
-        {"Access and monitoring", "--listen --keys --insecure --metrics"},
+        {"Access and monitoring",
+         "--listen --keys --insecure --metrics --alert-to --alert-lag --alert-name"},
         {"PostgreSQL clients",
          "--pg-listen --pg-users --pg-cert --pg-key --pg-connections --pg-timeout "
          "--pg-query-memory --pg-view-memory"},
@@ -57,6 +58,8 @@ std::vector<HelpGroup> ctlGroups()
 {
     return {
         {"Job commands", "status stages operators tail locate events samples stop"},
+        {"On-call commands",
+         "diagnosis incidents logs test-alert support-bundle safe-to-stop prepare-stop"},
         {"Shard commands", "shards move split merge isolate rescale standby"},
         {"Rebalancing commands", "rebalance balance proposals accept reject plans cancel undo"},
         {"Checkpoint commands",
