@@ -4,9 +4,11 @@
 #include "engine/server/host/program_paths.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/theme/formatting.h"
+#include "ui/window/desktop_notice.h"
 #include "ui/workbench/workbench.h"
 
 #include <QApplication>
+#include <QDeadlineTimer>
 #include <QStandardPaths>
 
 namespace foreshard {
@@ -132,6 +134,10 @@ void Console::refreshTree()
         const OpenEntry* open = open_.find(cluster);
         entries.push_back(
             list_.describe(cluster, open != nullptr ? open->backend->bridge.get() : nullptr));
+        const auto notice = watch_.observe(entries.back(), QDeadlineTimer::current().deadline());
+        if (!notice) continue;
+        QApplication::alert(window_.get());
+        if (options_.view.persist) ui::showDesktopNotice(notice->title, notice->text);
     }
     window_->setEntries(std::move(entries));
 }

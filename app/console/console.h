@@ -1,6 +1,7 @@
 #pragma once
 // Joins the window, the entries of its tree and the SQL workbench, and restores the last session.
 #include "app/console/entry_actions.h"
+#include "ui/tree/entry_watch.h"
 
 namespace foreshard {
 
@@ -43,6 +44,7 @@ private:
     OpenEntries open_;
     EntryActions actions_;
     ui::Workbench* workbench_ = nullptr;
+    ui::EntryWatch watch_;
     QTimer jobTimer_;
     QTimer treeTimer_;
 };

@@ -2,6 +2,7 @@
 
 #include "app/console/clusters/connections.h"
 #include "engine/common/model/machine_silence.h"
+#include "ui/bridge/diagnosis_texts.h"
 #include "ui/start/job_texts.h"
 #include "ui/theme/formatting.h"
 
@@ -86,6 +87,8 @@ ui::TreeEntry EntryList::describe(const ui::SavedCluster& cluster, const ui::Eng
     if (bridge != nullptr && bridge->newest()) {
         if (bridge->linkState() == ui::LinkState::kConnected)
             describeEngine(entry, *bridge->newest());
+        if (ui::conditionOf(*bridge) == ui::Condition::kLost) entry.pulse = ui::Pulse::kSilent;
+        entry.alert.clear();  // its view notifies
         return entry;
     }
     const StatusPoller::Outcome polled = poller_.poll(resolveConnection(engine, defaultKeys()));
@@ -97,6 +100,7 @@ ui::TreeEntry EntryList::describe(const ui::SavedCluster& cluster, const ui::Eng
         entry.state = QObject::tr("No answer");
         entry.details += u'\n' + ui::engineText(polled->error().message);
         entry.failed = entry.isIdle = true;
+        entry.pulse = ui::Pulse::kSilent;
     }
     return entry;
 }
@@ -106,6 +110,9 @@ void EntryList::describeLocal(ui::TreeEntry& entry, const LocalFolder& folder)
     const ui::LocalClusterStatus status = clusters_.status(folder);
     entry.isIdle = status.task != ui::ClusterTask::kNone || status.isStopped();
     entry.state = taskTextOf(status);
+    if (entry.isIdle)
+        entry.pulse =
+            status.task == ui::ClusterTask::kNone ? ui::Pulse::kSilent : ui::Pulse::kStopped;
     entry.failed = !status.error.empty();
     if (entry.failed) entry.details += u'\n' + ui::engineText(status.error);
 }
@@ -117,6 +124,7 @@ QString EntryList::describeJob(ui::TreeEntry& entry)
     entry.isIdle = kind != ui::ClusterKind::kJob || status.state != ui::JobState::kRunning
                    || status.endpoint.empty();
     entry.failed = status.state == ui::JobState::kFailed;
+    if (!status.active()) entry.pulse = entry.failed ? ui::Pulse::kSilent : ui::Pulse::kStopped;
     if (kind == ui::ClusterKind::kJob || status.state != ui::JobState::kNew)
         entry.state = ui::jobStateText(status);
     if (kind == ui::ClusterKind::kStream) {
@@ -136,6 +144,19 @@ void EntryList::describeEngine(ui::TreeEntry& entry, const ClusterSnapshot& snap
     entry.job = jobLineOf(snapshot);
     entry.details += u'\n' + ui::formatRate(snapshot.recordsPerSecond);
     entry.details += u'\n' + QObject::tr("Lag: %1").arg(ui::sourceLagText(snapshot));
+    entry.pulse = snapshot.state == EngineState::kDone ? ui::Pulse::kStopped : ui::Pulse::kAlive;
+    const ui::Sighting seen{ui::LinkState::kConnected, EngineSight::kLive, 0};
+    entry.state = ui::conditionText(ui::conditionOf(seen, &snapshot, ui::SnapshotHistory()));
+    if (snapshot.diagnosis.isKnown()) {
+        entry.details += u'\n' + ui::engineText(snapshot.diagnosis.summary);
+        const std::vector<ui::HealthPart> alerts = ui::alertPartsOf(snapshot);
+        entry.failed = !alerts.empty() && alerts.front().tone == ui::HealthTone::kFailed;
+        if (alerts.empty()) return;
+        entry.alert = alerts.front().text;
+        entry.state =
+            entry.failed ? QObject::tr("\u25B2 unhealthy") : QObject::tr("\u25B3 warning");
+        return;
+    }
     entry.failed = std::ranges::any_of(snapshot.machines, [&snapshot](const MachineSnapshot& one) {
         return isSilent(one, snapshot.uptimeSeconds);
     });
@@ -145,10 +166,7 @@ void EntryList::describeEngine(ui::TreeEntry& entry, const ClusterSnapshot& snap
         entry.failed = true;
         entry.details += u'\n' + ui::engineText(problem);
     }
-    const ui::Sighting seen{ui::LinkState::kConnected, EngineSight::kLive, 0};
-    entry.state = entry.failed
-                      ? QObject::tr("\u25B2 unhealthy")
-                      : ui::conditionText(ui::conditionOf(seen, &snapshot, ui::SnapshotHistory()));
+    if (entry.failed) entry.state = QObject::tr("\u25B2 unhealthy");
 }
 
 QString EntryList::whyNoAnswer(const ui::SavedCluster& cluster)

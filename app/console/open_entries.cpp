@@ -7,6 +7,7 @@
 #include "ui/theme/formatting.h"
 #include "ui/window/status_message_bar.h"
 #include "ui/window/status_panels.h"
+#include "ui/workbench/workbench.h"
 
 #include <QApplication>
 #include <QDir>
@@ -226,6 +227,9 @@ void OpenEntries::equip(OpenEntry& entry, ui::MainWindow& view)
     };
     QObject::connect(entry.actions, &ui::JobActions::opened, &view, showJob);
     QObject::connect(entry.actions, &ui::JobActions::editRequested, &view, hooks_.editJob);
+    QObject::connect(entry.actions, &ui::JobActions::lineRequested, &view, [this](int line) {
+        if (auto* workbench = window_.findChild<ui::Workbench*>()) workbench->showLine(line);
+    });
     const auto showEngine = [this, cluster](const QString& endpoint) {
         if (openOrReport({ui::ClusterKind::kConnect, endpoint, {}, ui::ClusterMode::kReadOnly}))
             close(cluster);

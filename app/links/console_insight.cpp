@@ -6,10 +6,12 @@
 #include "app/links/remembered_rows.h"
 #include "app/links/result_rows.h"
 #include "app/links/row_tracer.h"
+#include "engine/common/env/real/whole_file.h"
 #include "engine/server/report/shard_moment.h"
 #include "engine/job/directory/rebuilt_stream.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/server/report/support_bundle.h"
 
 #include <algorithm>
 #include <optional>
@@ -50,6 +52,28 @@ void addRowReaders(const std::string& data, const ui::AskEngine& ask, ui::Insigh
     };
 }
 
+Status saveSupportBundle(const ClusterSnapshot& status, const ui::AskEngine& ask,
+                         const std::string& path)
+{
+    const std::string& survivor = status.diagnosis.survivor;
+    std::vector<std::string> machines;
+    for (const MachineSnapshot& one : status.machines)
+        if (survivor.empty() || one.name == survivor) machines.push_back(one.name);
+    if (machines.empty()) machines.emplace_back("engine");
+    std::map<std::string, std::string> logs;
+    for (const std::string& machine : machines) {
+        if (!ask || !status.servesLogs) break;
+        Command command;
+        command.body = MachineLogCommand{.machine = machine};
+        command.withoutLeader = true;
+        const Result<CommandReply> reply = ask(command, std::chrono::seconds(5));
+        if (reply.ok()) logs[survivor.empty() ? machine : reply->message] = reply->log;
+    }
+    WholeFile file("support bundle", path, "the folder");
+    FS_TRY_STATUS(file.write(supportBundleOf(status, logs)));
+    return file.finish();
+}
+
 }  // namespace
 
 ui::Insight consoleInsight(const std::string& data, const ui::AskEngine& ask)
@@ -57,6 +81,13 @@ ui::Insight consoleInsight(const std::string& data, const ui::AskEngine& ask)
     ui::Insight insight;
     if (!data.empty() || ask) addRowReaders(data, ask, insight);
     insight.rehearse = consoleRehearsal;
+    insight.supportBundle = [ask](const ClusterSnapshot& status,
+                                  const std::string& path) -> ui::Work<bool> {
+        return [=](const WorkWatch&) -> Result<bool> {
+            FS_TRY_STATUS(saveSupportBundle(status, ask, path));
+            return true;
+        };
+    };
     insight.record = [](const ClusterSnapshot& newest, const ui::SnapshotHistory& history,
                         const std::string& path) -> ui::Work<bool> {
         return [pictures = picturesOf(history, newest), path](const WorkWatch&) -> Result<bool> {

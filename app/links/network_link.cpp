@@ -20,6 +20,8 @@ constexpr Nanos kLostAfter = 2s;
 constexpr Nanos kAskAnewEvery = 300ms;
 constexpr std::size_t kRepliesMax = 1024;
 constexpr Nanos kRecent = 1s;
+// Between two answers, the network has time to try the other members for a leader.
+constexpr Nanos kSurvivorAskedEvery = 3s;
 constexpr auto kHistoryPatience = 10s;
 
 // A member of a cluster that was held up passes on what others have passed on long before.
@@ -92,6 +94,7 @@ void NetworkLink::keepAlive()
         const std::lock_guard<std::mutex> lock(mutex_);
         // Repeated: it keeps snapshots coming, also after the engine was started again.
         ask(latest_ ? latest_->seq : 0);
+        if (now != ui::LinkState::kConnected) askSurvivor();
         changed = now != told_;
         told_ = now;
     }
@@ -104,6 +107,24 @@ void NetworkLink::ask(std::uint64_t has)
     Command follow;
     follow.body = FollowCommand{has};
     network_->send(kName, to_, encode(follow));
+}
+
+void NetworkLink::askSurvivor()
+{
+    const Instant now = strand_->now();
+    if (survivor_.askedAt && now - *survivor_.askedAt < kSurvivorAskedEvery) return;
+    if (now - survivor_.heardAt > 4 * kSurvivorAskedEvery) survivor_.status = nullptr;
+    if (!std::exchange(survivor_.askedAt, now) || !own_) return;
+    Command status;
+    status.body = StatusCommand{};
+    status.withoutLeader = true;
+    network_->send(kName, to_, encode(status));
+}
+
+std::shared_ptr<const ClusterSnapshot> NetworkLink::survivor() const
+{
+    const std::lock_guard<std::mutex> lock(mutex_);
+    return survivor_.status;
 }
 
 bool NetworkLink::isRecent() const { return latest_ && strand_->now() - latestAt_ < kRecent; }
@@ -145,9 +166,18 @@ void NetworkLink::onMessage(const Bytes& message)
     if (!decoded.ok()) return;
     {
         const std::lock_guard<std::mutex> lock(mutex_);
-        lastHeard_ = strand_->now();
-        heard_ = true;
-        if (auto* snapshot = std::get_if<ClusterSnapshot>(&*decoded)) {
+        auto* const snapshot = std::get_if<ClusterSnapshot>(&*decoded);
+        if (snapshot != nullptr && !snapshot->diagnosis.survivor.empty()) {
+            survivor_.status = std::make_shared<const ClusterSnapshot>(std::move(*snapshot));
+            survivor_.heardAt = strand_->now();
+            return;
+        }
+        if (!std::holds_alternative<CommandReply>(*decoded)) survivor_.status = nullptr;
+        if (!survivor_.status) {
+            lastHeard_ = strand_->now();
+            heard_ = true;
+        }
+        if (snapshot != nullptr) {
             takeWhole(std::move(*snapshot));
         } else if (auto* change = std::get_if<SnapshotChange>(&*decoded)) {
             takeChange(std::move(*change));

@@ -29,6 +29,7 @@ public:
 
     void setListener(std::function<void()> wake) override;
     std::shared_ptr<const ClusterSnapshot> latest() const override;
+    std::shared_ptr<const ClusterSnapshot> survivor() const override;
     std::uint64_t send(Command command) override;
     std::vector<CommandReply> takeReplies() override;
     ui::AskEngine asker() override;
@@ -44,11 +45,12 @@ private:
     NetworkLink(std::string description, std::string to, bool readOnly);
     Status open(ZmqNetwork& network);
     void onMessage(const Bytes& message);
-    // These four REQUIRE: mutex_ is locked.
+    // These five REQUIRE: mutex_ is locked.
     bool isRecent() const;
     void takeWhole(ClusterSnapshot snapshot);
     void takeChange(SnapshotChange change);
     void ask(std::uint64_t has);
+    void askSurvivor();
     void keepAlive();
     void wake();
     bool isHere(const std::string& directory) const;
@@ -63,6 +65,11 @@ private:
     std::function<void()> wake_;
     std::shared_ptr<const ClusterSnapshot> latest_;
     Instant latestAt_;
+    struct {
+        std::shared_ptr<const ClusterSnapshot> status;  // null after a message of the leader
+        Instant heardAt;
+        std::optional<Instant> askedAt;
+    } survivor_;
     std::optional<Instant> askedAnew_;  // for a whole snapshot, because a change did not fit
     std::vector<CommandReply> replies_;
     std::uint64_t nextId_ = 1;

@@ -4,6 +4,64 @@
 <TS version="2.1" language="de">
 <context>
     <name>console</name>
+    <message><source>parsing</source><translation>Parsen</translation></message>
+    <message><source>functions</source><translation>Funktionen</translation></message>
+    <message><source>operators</source><translation>Operatoren</translation></message>
+    <message><source>lookups</source><translation>Lookups</translation></message>
+    <message><source>shuffle</source><translation>Shuffle</translation></message>
+    <message><source>spilled state</source><translation>ausgelagerter Zustand</translation></message>
+    <message><source>logs and checkpoints</source><translation>Logs und Checkpoints</translation></message>
+    <message><source>sinks</source><translation>Senken</translation></message>
+    <message><source>coordination</source><translation>Koordination</translation></message>
+    <message><source>Show the shard</source><translation>Shard zeigen</translation></message>
+    <message><source>Edit line %1…</source><translation>Zeile %1 bearbeiten…</translation></message>
+    <message><source>Show the rows</source><translation>Zeilen zeigen</translation></message>
+    <message><source>Show the connectors</source><translation>Konnektoren zeigen</translation></message>
+    <message><source>Show the forecast</source><translation>Prognose zeigen</translation></message>
+    <message><source>Show the shards</source><translation>Shards zeigen</translation></message>
+    <message><source>Show the machines and logs</source><translation>Maschinen und Logs zeigen</translation></message>
+    <message><source>Time: %1. Busy threads: %2, waiting for a processor: %3.</source><translation>Zeit: %1. Beschäftigte Threads: %2, auf einen Prozessor wartend: %3.</translation></message>
+    <message><source>%1. Effect: %2.</source><translation>%1. Auswirkung: %2.</translation></message>
+    <message><source>resolved after %1, began %2</source><translation>behoben nach %1, Beginn %2</translation></message>
+    <message><source>open for %1, began %2</source><translation>offen seit %1, Beginn %2</translation></message>
+    <message><source>1 % of the records take longer than this to reach the sink, or the results if there is no sink.</source><translation>1 % der Datensätze brauchen länger bis zur Senke oder, ohne Senke, bis zu den Ergebnissen.</translation></message>
+    <message><source>Send a test alert</source><translation>Testalarm senden</translation></message>
+    <message><source>Whoever receives the alerts is notified.</source><translation>Die Empfänger der Alarme werden benachrichtigt.</translation></message>
+    <message><source>Tests the webhook or command of the setting alert-to</source><translation>Testet den Webhook oder Befehl der Einstellung alert-to</translation></message>
+    <message><source>Save the status and logs, without secrets or rows</source><translation>Status und Logs speichern, ohne Geheimnisse und Zeilen</translation></message>
+    <message><source>JSON (*.json)</source><translation>JSON (*.json)</translation></message>
+    <message><source>Save a support bundle…</source><translation>Support-Paket speichern…</translation></message>
+    <message><source>● %1 at %2: running</source><translation>● %1 unter %2: läuft</translation></message>
+    <message><source>✕ %1 at %2: no contact</source><translation>✕ %1 unter %2: kein Kontakt</translation></message>
+    <message><source>Incident, %1</source><translation>Vorfall, %1</translation></message>
+    <message><source>The cluster has no leader</source><translation>Der Cluster hat keinen Leader</translation></message>
+    <message><source>Machines and incidents</source><translation>Maschinen und Vorfälle</translation></message>
+    <message><source>Log of the surviving machine</source><translation>Log der verbliebenen Maschine</translation></message>
+    <message><source>The cluster has no leader: as seen by %1</source><translation>Der Cluster hat keinen Leader: aus Sicht von %1</translation></message>
+    <message><source>Show the remedy</source><translation>Abhilfe zeigen</translation></message>
+    <message><source>%1, but %2</source><translation>%1, aber %2</translation></message>
+    <message><source>Notifications fail: %1</source><translation>Benachrichtigungen schlagen fehl: %1</translation></message>
+    <message><source>SQL</source><translation>SQL</translation></message>
+    <message><source>Maintenance</source><translation>Wartung</translation></message>
+    <message><source>Prepare to stop</source><translation>Stopp vorbereiten</translation></message>
+    <message><source>Select a machine.</source><translation>Eine Maschine auswählen.</translation></message>
+    <message><source>Prepare to stop machine %1</source><translation>Stopp von Maschine %1 vorbereiten</translation></message>
+    <message><source>Hand over</source><translation>Übergeben</translation></message>
+    <message><source>The other machines take over its leadership and its work. The machine keeps running until you stop it.</source><translation>Die anderen Maschinen übernehmen ihre Führung und ihre Arbeit. Die Maschine läuft weiter, bis sie gestoppt wird.</translation></message>
+    <message><source>Machine %1 is handing over…</source><translation>Maschine %1 übergibt…</translation></message>
+    <message><source>✓ Machine %1 can be stopped now. Uncordon it after its restart.</source><translation>✓ Maschine %1 kann jetzt gestoppt werden. Nach dem Neustart wieder freigeben.</translation></message>
+    <message><source>✕ Machine %1 is not ready: %2</source><translation>✕ Maschine %1 ist nicht bereit: %2</translation></message>
+    <message><source>the handover took more than 10 minutes</source><translation>die Übergabe hat länger als 10 Minuten gedauert</translation></message>
+    <message><source>It ends at once, as in a crash, and stays down until you start it.</source><translation>Sie endet sofort, wie bei einem Absturz, und bleibt aus, bis sie gestartet wird.</translation></message>
+    <message><source>The machine is %1.</source><translation>Die Maschine ist %1.</translation></message>
+    <message><source>Warnings</source><translation>Warnungen</translation></message>
+    <message><source>Warnings need a connection to a running job of this version.</source><translation>Warnungen brauchen eine Verbindung zu einem laufenden Job dieser Version.</translation></message>
+    <message><source>%1, at %2</source><translation>%1, um %2</translation></message>
+    <message><source>Peaks</source><translation>Spitzen</translation></message>
+    <message><source>Replace</source><translation>Ersetzen</translation></message>
+    <message><source>This replaces the cluster's job, and removes these outputs: %1.</source><translation>Dies ersetzt den Job des Clusters und entfernt diese Ausgaben: %1.</translation></message>
+    <message><source>%1 has stopped responding</source><translation>%1 antwortet nicht mehr</translation></message>
+    <message><source>How long the oldest record has waited for the sink</source><translation>Wie lange der älteste Datensatz auf die Senke wartet</translation></message>
     <message><source>%1; the table shows the %2 of %3 parts with the highest lag</source><translation>%1; die Tabelle zeigt die %2 von %3 Teilen mit dem größten Rückstand</translation></message>
     <message><source>.</source><comment>decimal mark</comment><translation>,</translation></message>
     <message><source>%1 of %2 shards: select another one to see it</source><translation>%1 von %2 Shards: einen anderen auswählen, um ihn zu sehen</translation></message>
@@ -249,7 +307,6 @@
     <message><source>Invite %1 as an operator</source><translation>%1 als Operator einladen</translation></message>
     <message><source>Invited person</source><translation>Eingeladene Person</translation></message>
     <message><source>Invite…</source><translation>Einladen…</translation></message>
-    <message><source>It ends at once, as in a crash, and stays down until you start it. The others take over if they have a quorum.</source><translation>Sie endet sofort, wie bei einem Absturz, und bleibt bis zum nächsten Start aus. Die anderen übernehmen, wenn sie ein Quorum haben.</translation></message>
     <message><source>Its invitation is deleted from this computer, but is not revoked.</source><translation>Ihre Einladung wird von diesem Rechner gelöscht, aber nicht widerrufen.</translation></message>
     <message><source>Its machines on this computer stop. The job and its state are kept, and continue at the next start.</source><translation>Seine Maschinen auf diesem Rechner stoppen. Der Job und sein Zustand bleiben erhalten und werden beim nächsten Start fortgesetzt.</translation></message>
     <message><source>Job stopped</source><translation>Job gestoppt</translation></message>
@@ -882,7 +939,6 @@
     <message><source>Filtered out</source><translation>Herausgefiltert</translation></message>
     <message><source>Bytes read</source><translation>Gelesene Bytes</translation></message>
     <message><source>Lag, s</source><translation>Rückstand, s</translation></message>
-    <message><source>How long the oldest unprocessed record has waited</source><translation>Wartezeit des ältesten unverarbeiteten Records</translation></message>
     <message><source>All events</source><translation>Alle Ereignisse</translation></message>
     <message><source>frozen at %1 UTC</source><translation>eingefroren %1 UTC</translation></message>
     <message><source>△ rows rejected</source><translation>△ Zeilen abgelehnt</translation></message>
@@ -1156,7 +1212,6 @@
     <message><source>On the heatmap</source><translation>Auf der Heatmap</translation></message>
     <message><source>On the time slider</source><translation>Auf der Zeitleiste</translation></message>
     <message><source>On the timeline</source><translation>Auf der Zeitachse</translation></message>
-    <message><source>1 % of the records take longer than this to be applied. Look for a node near its capacity, or a shard that is being restored.</source><translation>Einer von hundert Records braucht länger, bis er angewendet ist. Ist ein Knoten am Limit, oder wird ein Shard wiederhergestellt?</translation></message>
     <message><source>p99 latency exceeds</source><translation>Die p99-Latenz übersteigt</translation></message>
     <message><source>Open a data directory…</source><translation>Datenverzeichnis öffnen…</translation></message>
     <message><source>Opens its steps as a draft on the board (E)</source><translation>Öffnet seine Schritte als Entwurf auf dem Board (E)</translation></message>
@@ -1341,7 +1396,6 @@
     <message><source>%1 (%2 checkpoints/s, highest recovery estimate %3)</source><translation>%1 (%2 Checkpoints/s, höchste geschätzte Wiederherstellungszeit %3)</translation></message>
     <message><source>Horizon</source><translation>Horizont</translation></message>
     <message><source>Load, forecast and capacity appear here while the job is running.</source><translation>Last, Prognose und Kapazität erscheinen hier, solange der Job läuft.</translation></message>
-    <message><source>Incidents</source><translation>Vorfälle</translation></message>
     <message><source>Models</source><translation>Modelle</translation></message>
     <message><source>Forecast details</source><translation>Details der Prognose</translation></message>
     <message><source>Expected next</source><translation>Als Nächstes erwartet</translation></message>
@@ -2190,6 +2244,22 @@
 </context>
 <context>
     <name>engine</name>
+    <message><source>Caught up, but %1</source><translation>Aufgeholt, aber %1</translation></message>
+    <message><source>Stalled: %1</source><translation>Steht: %1</translation></message>
+    <message><source>Results wait: %1</source><translation>Ergebnisse warten: %1</translation></message>
+    <message><source>State unknown: %1</source><translation>Zustand unbekannt: %1</translation></message>
+    <message><source>%1 behind and growing: %2</source><translation>%1 Rückstand, wachsend: %2</translation></message>
+    <message><source>%1 behind and growing</source><translation>%1 Rückstand, wachsend</translation></message>
+    <message><source>%1 behind, caught up in about %2: %3</source><translation>%1 Rückstand, aufgeholt in etwa %2: %3</translation></message>
+    <message><source>%1 behind: %2</source><translation>%1 Rückstand: %2</translation></message>
+    <message><source>%1() in line %L2 takes %3 of the time</source><translation>%1() in Zeile %L2 braucht %3 der Zeit</translation></message>
+    <message><source>writing to the sink %1 takes %2 of the time</source><translation>das Schreiben in die Senke %1 braucht %2 der Zeit</translation></message>
+    <message><source>%1 waits for a processor %2 of the time</source><translation>%1 wartet %2 der Zeit auf einen Prozessor</translation></message>
+    <message><source>results were up to %1 late</source><translation>Ergebnisse kamen bis zu %1 zu spät</translation></message>
+    <message><source>no effect on results was measured</source><translation>keine Auswirkung auf Ergebnisse gemessen</translation></message>
+    <message><source>safe to stop now</source><translation>jetzt sicher zu stoppen</translation></message>
+    <message><source>safe to stop after a handover</source><translation>nach einer Übergabe sicher zu stoppen</translation></message>
+    <message><source>not safe to stop: %1</source><translation>nicht sicher zu stoppen: %1</translation></message>
     <message><source>division by zero</source><translation>Division durch null</translation></message>
     <message><source>engine</source><translation>Engine</translation></message>
     <message><source>live</source><translation>aktiv</translation></message>

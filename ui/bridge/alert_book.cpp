@@ -11,8 +11,9 @@ std::vector<Alert> AlertBook::observe(const std::vector<HealthPart>& parts, Wall
     for (const HealthPart& part : parts) {
         if (!part.wrong) continue;
         Entry& entry = entries_[part.id];
-        if (entry.lastMs == 0) entry.alert.sinceMs = nowMs;
+        if (entry.lastMs == 0) entry.alert.sinceMs = part.sinceMs != 0 ? part.sinceMs : nowMs;
         entry.lastMs = nowMs;
+        entry.isOfEngine = part.sinceMs != 0;
         entry.alert.id = part.id;
         entry.alert.text = part.text;
         entry.alert.why = part.why;
@@ -20,13 +21,14 @@ std::vector<Alert> AlertBook::observe(const std::vector<HealthPart>& parts, Wall
         entry.alert.target = part.target;
         const auto silent = silent_.find(part.id);
         entry.alert.silentUntilMs = silent == silent_.end() ? 0 : silent->second;
-        if (entry.told || nowMs - entry.alert.sinceMs < kLastsMs) continue;
+        if (entry.told || (part.sinceMs == 0 && nowMs - entry.alert.sinceMs < kLastsMs)) continue;
         entry.told = true;
         if (entry.alert.isLoud(nowMs)) begun.push_back(entry.alert);
     }
     std::erase_if(entries_, [nowMs](const auto& one) {
         // Also when the clock went back.
-        return nowMs - one.second.lastMs > kOverAfterMs || nowMs < one.second.lastMs;
+        const WallMillis graceMs = one.second.isOfEngine ? 0 : kOverAfterMs;
+        return nowMs - one.second.lastMs > graceMs || nowMs < one.second.lastMs;
     });
     return begun;
 }

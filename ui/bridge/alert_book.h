@@ -40,6 +40,7 @@ private:
         Alert alert;
         WallMillis lastMs = 0;  // seen
         bool told = false;
+        bool isOfEngine = false;  // which decides when it begins and ends
     };
 
     std::map<QString, Entry> entries_;

@@ -192,6 +192,12 @@ Change changeFor(const InvitationCommand& invitation, const ClusterSnapshot& /*s
             QObject::tr("Anyone who has the invitation can connect until you revoke it.")};
 }
 
+Change changeFor(const TestAlertCommand& /*test*/, const ClusterSnapshot& /*snapshot*/)
+{
+    const QString title = QObject::tr("Send a test alert");
+    return {title, title, QObject::tr("Whoever receives the alerts is notified.")};
+}
+
 Change changeFor(const InviteMachineCommand& /*invite*/, const ClusterSnapshot& /*snapshot*/)
 {
     const QString title = QObject::tr("Create a join token");

@@ -20,7 +20,8 @@ bool worksOff(const ClusterSnapshot& snapshot)
 // Nothing came and nothing was applied for a while.
 bool isIdle(const ClusterSnapshot& newest, const SnapshotHistory& history)
 {
-    if (newest.recordsPerSecond > 0 || worksOff(newest)) return false;
+    if (newest.recordsPerSecond > 0 || worksOff(newest) || newest.flow.lagMs >= kIdleAfterMs)
+        return false;
     // Nobody knows what waits in an input that cannot be read.
     const auto isStuck = [](const PartitionSnapshot& one) {
         return one.state != PartitionState::kRunning && one.state != PartitionState::kDone;

@@ -1,8 +1,10 @@
 #include "ui/bridge/health.h"
 
+#include "engine/common/model/commit_latency.h"
 #include "ui/bridge/checkpoint_effect.h"
 #include "engine/common/model/machine_silence.h"
 #include "engine/common/model/scaling/failover_times.h"
+#include "ui/bridge/diagnosis_texts.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/quorum.h"
 #include "ui/bridge/shard_names.h"
@@ -215,15 +217,17 @@ void addShards(const ClusterSnapshot& snapshot, std::vector<HealthPart>& parts)
 void addLatency(const ClusterSnapshot& snapshot, const HealthLimits& limits,
                 std::vector<HealthPart>& parts)
 {
-    if (snapshot.latency.max == 0) return;
-    const bool slow = snapshot.latency.p99 >= limits.p99Ms * 1000;
-    parts.push_back({tr("p99 latency %1").arg(formatP99(snapshot.latency)),
+    const LatencySnapshot& latency =
+        snapshot.diagnosis.isKnown() ? latencyToCommit(snapshot) : snapshot.latency;
+    if (latency.max == 0) return;
+    const bool slow = latency.p99 >= limits.p99Ms * 1000;
+    parts.push_back({tr("p99 latency %1").arg(formatP99(latency)),
                      slow ? HealthTone::kFailed : HealthTone::kPlain,
                      slow,
                      {.page = QStringLiteral("charts")},
                      QStringLiteral("latency"),
-                     tr("1 % of the records take longer than this to be applied. Look for a node "
-                        "near its capacity, or a shard that is being restored.")});
+                     tr("1 % of the records take longer than this to reach the sink, or the "
+                        "results if there is no sink.")});
 }
 
 // Of the operator that misses the most: a record may be late for several. Most streams have a few
@@ -314,6 +318,32 @@ void addWorstDeath(const ClusterSnapshot& snapshot, const HealthLimits& limits,
                      tr("Shorter checkpoint intervals or a standby reduce this time.")});
 }
 
+// The console's own rules serve older engines and past moments, which have no diagnosis.
+void deferToEngine(const ClusterSnapshot& snapshot, const HealthLimits& limits,
+                   std::vector<HealthPart>& parts)
+{
+    const HealthLimits usual;
+    std::erase_if(parts, [&](const HealthPart& part) {
+        return part.id == u"engine" || part.id == u"source" || part.id == u"sink"
+               || part.id == u"machine"
+               || (part.id == u"disk" && limits.diskFreeMb == usual.diskFreeMb);
+    });
+    for (HealthPart& part : parts) {
+        // The engine reports an outage only if it lasts longer than an ordinary failover.
+        const bool isOutage =
+            part.id == u"dead" || part.id == u"shards" || part.id == u"partitions";
+        const bool isOwn = part.id == u"waiting" || part.id == u"checkpoint-storm"
+                           || part.id == u"disk" || part.id == u"recovery"
+                           || (part.id == u"full" && limits.nodeLoad != usual.nodeLoad)
+                           || (part.id == u"latency" && limits.p99Ms != usual.p99Ms);
+        if (isOwn) continue;
+        part.wrong = false;
+        if (!isOutage) part.tone = HealthTone::kPlain;
+    }
+    const std::vector<HealthPart> alerts = alertPartsOf(snapshot);
+    parts.insert(parts.begin(), alerts.begin(), alerts.end());
+}
+
 }  // namespace
 
 std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLimits& limits)
@@ -332,9 +362,11 @@ std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLi
     addRejected(snapshot.source, parts);
     addLatency(snapshot, limits, parts);
     addWorstDeath(snapshot, limits, parts);
+    if (snapshot.diagnosis.isKnown()) deferToEngine(snapshot, limits, parts);
     std::stable_sort(parts.begin(), parts.end(), [](const HealthPart& a, const HealthPart& b) {
         const auto rank = [](const HealthPart& part) {
-            return !part.wrong ? 2 : part.tone == HealthTone::kFailed ? 0 : 1;
+            if (!part.wrong) return part.tone == HealthTone::kFailed ? 2 : 3;
+            return part.tone == HealthTone::kFailed ? 0 : 1;
         };
         return rank(a) < rank(b);
     });

@@ -29,8 +29,9 @@ struct HealthPart {
     HealthTone tone = HealthTone::kPlain;
     bool wrong = false;  // somebody should look at it: those parts come first
     Target target;
-    QString id = {};   // of what is wrong, whatever the text says: "latency"
-    QString why = {};  // what it means, and what helps
+    QString id = {};         // of what is wrong, whatever the text says: "latency"
+    QString why = {};        // what it means, and what helps
+    WallMillis sinceMs = 0;  // set: an alert of the engine, which has already lasted
 };
 
 // From where on something is wrong. Somebody may have set other limits.
@@ -43,7 +44,8 @@ struct HealthLimits {
 };
 
 // "4 nodes up", "2 shards high", "p99 128 ms", "if the worst node died now: 1.3 s"; what is wrong
-// comes before all that. REQUIRES: the figures of `snapshot` were measured.
+// comes before all that. If the engine makes a diagnosis, its alerts are what is wrong, with the
+// limits that the user has changed. REQUIRES: the figures of `snapshot` were measured.
 std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLimits& limits = {});
 
 // What a text of the engine's is about: "shard 17", "node 2".

@@ -76,6 +76,8 @@ struct Insight {
     // Writes the stream as it came into a file, and its proof beside it: a sentence on both.
     std::function<Work<std::string>(const std::string& path)> rebuild;
     std::function<Work<KeptHistory>(WallRange range)> kept;
+    // Saves the status and the machines' logs, without secrets or rows.
+    std::function<Work<bool>(const ClusterSnapshot& status, const std::string& path)> supportBundle;
     // Traces rows, or lists rejected ones, in all partitions.
     std::function<Work<Findings>(const Inquiry& inquiry)> inquire;
 };

@@ -312,6 +312,8 @@ std::shared_ptr<const ClusterSnapshot> pictureAt(const SnapshotHistory& history,
     then->bytesPerSecond = total->bytesPerSecond;
     then->source.sight.lag = total->sourceLag;
     then->flow = total->flow;
+    then->diagnosis = {.incidents = newest.diagnosis.incidents};
+    then->time.clear();
     then->latency = total->latency;
     then->checkpoints = until(history.checkpoints(), at, kCheckpointsMax);
     then->checkpointCount -= std::min(

@@ -1,5 +1,6 @@
 #include "ui/cluster/machine_process_buttons.h"
 
+#include "engine/common/model/maintenance.h"
 #include "ui/bridge/console_hooks.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/theme/formatting.h"
@@ -13,10 +14,15 @@ MachineProcessButtons::MachineProcessButtons(EngineBridge& bridge, ClusterPanel&
     problem_->setProperty("role", QStringLiteral("failed"));
     problem_->hide();
     kill_ = panel.addButton(tr("Kill"), [this] {
+        const SnapshotPtr& now = bridge_.newest();
+        const StopVerdict verdict = now ? stopVerdictOf(*now, machine_) : StopVerdict();
         const Change change{.title = tr("Kill machine %1").arg(plainText(machine_)),
                             .verb = tr("Kill the machine"),
                             .cost = tr("It ends at once, as in a crash, and stays down until you "
-                                       "start it. The others take over if they have a quorum."),
+                                       "start it."),
+                            .warning = verdict.safety == StopSafety::kUnsafe && now
+                                           ? tr("The machine is %1.").arg(engineText(verdict.text))
+                                           : QString(),
                             .disruptive = true};
         confirm(change, bridge_.hooks()->killMachine(machine_));
     });

@@ -1,6 +1,7 @@
 #include "ui/cluster/machine_rows.h"
 
 #include "engine/common/model/machine_silence.h"
+#include "engine/common/model/maintenance.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>
@@ -74,6 +75,8 @@ void fillCells(MachineRow& row, const ClusterSnapshot& snapshot, bool live)
         cells[MachineRow::kMemory] = formatBytes(machine.usage.memoryBytes);
         cells[MachineRow::kDiskFree] = formatBytes(machine.usage.diskFreeBytes);
     }
+    if (live && !silent && snapshot.diagnosis.isKnown())
+        cells[MachineRow::kMaintenance] = engineText(stopVerdictOf(snapshot, machine.name).text);
     cells[MachineRow::kRoles] = plainText(machine.roles).replace(u',', QStringLiteral(", "));
     cells[MachineRow::kAddress] = plainText(machine.address);
     const bool hostsDiffer = std::ranges::any_of(snapshot.machines, [&](const auto& other) {
@@ -91,11 +94,12 @@ void fillCells(MachineRow& row, const ClusterSnapshot& snapshot, bool live)
 
 QStringList machineHeaders()
 {
-    return {QObject::tr("Name"),       QObject::tr("State"),   QObject::tr("Roles"),
-            QObject::tr("Partitions"), QObject::tr("Shards"),  QObject::tr("Load"),
-            QObject::tr("CPU"),        QObject::tr("Memory"),  QObject::tr("Disk free"),
-            QObject::tr("In memory"),  QObject::tr("Spilled"), QObject::tr("Address"),
-            QObject::tr("Host"),       QObject::tr("Zone"),    QObject::tr("Version")};
+    return {QObject::tr("Name"),      QObject::tr("State"),      QObject::tr("Maintenance"),
+            QObject::tr("Roles"),     QObject::tr("Partitions"), QObject::tr("Shards"),
+            QObject::tr("Load"),      QObject::tr("CPU"),        QObject::tr("Memory"),
+            QObject::tr("Disk free"), QObject::tr("In memory"),  QObject::tr("Spilled"),
+            QObject::tr("Address"),   QObject::tr("Host"),       QObject::tr("Zone"),
+            QObject::tr("Version")};
 }
 
 QString usageText(const MachineUsage& usage)

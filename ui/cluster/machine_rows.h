@@ -13,6 +13,7 @@ struct MachineRow {
     enum Column {
         kName,
         kState,
+        kMaintenance,
         kRoles,
         kPartitions,
         kShards,

@@ -6,6 +6,7 @@
 #include "ui/cluster/join_dialog.h"
 #include "ui/cluster/machine_log_panel.h"
 #include "ui/cluster/machine_process_buttons.h"
+#include "ui/cluster/stop_preparation_button.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/plain_table.h"
@@ -39,6 +40,7 @@ MachinesView::MachinesView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     usage_->setAccessibleName(tr("Usage"));
     note_ = panel_->addNote();
     addButtons();
+    prepare_ = new StopPreparationButton(bridge, *panel_);
     process_ = new MachineProcessButtons(bridge, *panel_);
     QVBoxLayout* column = makePageColumn(this);
     column->setSpacing(space::kUnit);
@@ -96,6 +98,7 @@ MachineRow MachinesView::selectedRow() const
 void MachinesView::showDetails()
 {
     MachineRow row = selectedRow();
+    prepare_->setMachine(row.machine ? row.machine->name : std::string());
     process_->setMachine(row.machine ? row.machine->name : std::string());
     for (const MachineRow& other : rows_)
         if (!row.machine && other.machine && other.machine->leads) row = other;

@@ -12,6 +12,7 @@ namespace foreshard::ui {
 class AutoscalePanel;
 class MachineLogPanel;
 class MachineProcessButtons;
+class StopPreparationButton;
 class TextRowsModel;
 
 class MachinesView final : public QWidget {
@@ -40,6 +41,7 @@ private:
     MachineLogPanel* log_;
     AutoscalePanel* autoscale_;
     MachineProcessButtons* process_ = nullptr;
+    StopPreparationButton* prepare_ = nullptr;
     QLabel* usage_ = nullptr;
     QLabel* note_ = nullptr;
     QPushButton* add_ = nullptr;

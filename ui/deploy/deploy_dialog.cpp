@@ -204,6 +204,7 @@ void DeployDialog::review(const JobChangePlan& plan)
         warning += u' '
                    + tr("This replaces version %1, which is newer than the one that you opened.")
                          .arg(command_.fromVersion);
+    confirm_->setText(change.verb);
     warning_->setText(warning.trimmed());
     warning_->setVisible(!warning.isEmpty());
     confirm_->setProperty("role",

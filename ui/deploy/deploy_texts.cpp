@@ -38,6 +38,17 @@ QString jobMethodText(JobMethod method)
     return {};
 }
 
+// A released cluster names them only in the notes.
+QStringList removedOutputsOf(const JobChangePlan& plan)
+{
+    constexpr std::string_view kRemoved = " is removed";
+    QStringList names;
+    for (const std::string& note : plan.notes)
+        if (note.ends_with(kRemoved))
+            names << plainText(note.substr(0, note.size() - kRemoved.size()));
+    return names;
+}
+
 Change plannedChange(const QString& title, const QString& verb, const JobChangePlan& plan)
 {
     Change change{title, verb, jobMethodText(plan.method), {}, true};
@@ -46,6 +57,13 @@ Change plannedChange(const QString& title, const QString& verb, const JobChangeP
             "Some input may no longer be retained. The new results will not include it.");
     else if (plan.method == JobMethod::kContinue && plan.discards)
         change.warning = QObject::tr("Not all outputs and sinks continue: see the plan below.");
+    if (const QStringList removed = removedOutputsOf(plan); !removed.isEmpty()) {
+        change.verb = QObject::tr("Replace");
+        const QString warning =
+            QObject::tr("This replaces the cluster's job, and removes these outputs: %1.")
+                .arg(removed.join(QStringLiteral(", ")));
+        change.warning = (warning + u' ' + change.warning).trimmed();
+    }
     return change;
 }
 

@@ -3,6 +3,7 @@
 #include "ui/forecast/card_list.h"
 #include "ui/forecast/demo_view.h"
 #include "ui/forecast/forecast_chart_panel.h"
+#include "ui/forecast/outlook_list.h"
 #include "ui/forecast/proposal_panel.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/unit_wrap.h"
@@ -26,8 +27,9 @@ ForecastView::ForecastView(EngineBridge& bridge, const Theme& theme, QWidget* pa
       chart_(new ForecastChartPanel{bridge, theme, this}),
       tabs_(new QTabWidget{this}),
       effect_(new CardList{theme, tr("Effect"), this}),
-      incidents_(new CardList{theme, tr("Incidents"), this}),
-      details_(new CardList{theme, tr("Models"), this})
+      incidents_(new CardList{theme, tr("Peaks"), this}),
+      details_(new CardList{theme, tr("Models"), this}),
+      outlooks_(new OutlookList{theme, this})
 {
     auto* rehearsal = new RehearsalCard{bridge, this};
     proposals_ = new ProposalPanel{bridge, theme, *rehearsal, this};
@@ -37,6 +39,7 @@ ForecastView::ForecastView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     tabs_->addTab(proposals_, tr("Proposals"));
     tabs_->addTab(details_, details_->accessibleName());
     tabs_->addTab(incidents_, incidents_->accessibleName());
+    tabs_->addTab(outlooks_, outlooks_->accessibleName());
     auto* job = new QWidget{this};
     auto* page = new QVBoxLayout{this};
     page->setContentsMargins(0, 0, 0, 0);
@@ -117,6 +120,10 @@ QWidget* ForecastView::buildHeadline()
 void ForecastView::showEvent(QShowEvent* event)
 {
     QWidget::showEvent(event);
+    const SnapshotPtr& now = bridge_.newest();
+    if (now && tabs_->currentWidget() == effect_
+        && std::ranges::any_of(now->diagnosis.outlooks, &Outlook::warns))
+        tabs_->setCurrentWidget(outlooks_);
     refresh();
 }
 
@@ -163,6 +170,8 @@ void ForecastView::refreshTabs()
         details_->setCards(
             origin() ? modelCards(shown, bridge_.history()) : std::vector<ForecastCard>(),
             expected_->text());
+    if (tabs_->currentWidget() == outlooks_)
+        outlooks_->setOutlooks(origin() ? origin()->diagnosis.outlooks : std::vector<Outlook>());
     if (tabs_->currentWidget() != incidents_) return;
     QString empty =
         tr("Each load peak gets a card here: when it was forecast, when the engine acted, and how "

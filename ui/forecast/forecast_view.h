@@ -12,6 +12,7 @@ namespace foreshard::ui {
 
 class CardList;
 class ForecastChartPanel;
+class OutlookList;
 class ProposalPanel;
 
 class ForecastView final : public QWidget {
@@ -48,6 +49,7 @@ private:
     CardList* effect_;
     CardList* incidents_;
     CardList* details_;
+    OutlookList* outlooks_;
     ProposalPanel* proposals_ = nullptr;
     QTabWidget* demoTabs_ = nullptr;
 };

@@ -1,6 +1,7 @@
 #include "ui/overview/job_stages.h"
 
 #include "engine/common/model/row_account.h"
+#include "engine/common/model/time_shares.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/overview/account_texts.h"
@@ -219,6 +220,15 @@ std::vector<PipelineNode> sourceNodes(const ClusterSnapshot& snapshot, const Job
     return nodes;
 }
 
+void addTime(const ClusterSnapshot& snapshot, JobStage& card, const auto& counts)
+{
+    if (snapshot.time.empty()) return;
+    const double share = timeShareOf(snapshot.time, counts);
+    card.figures.push_back(
+        {QObject::tr("Time"), QStringLiteral("%1 %").arg(std::lround(100 * share))});
+    card.heat = std::round(20 * share * std::min(1.0, loadOf(snapshot.time, counts))) / 20;
+}
+
 PipelineNode pipelineNode(const ClusterSnapshot& snapshot, const AccountLine& line,
                           StageMoment moment)
 {
@@ -229,6 +239,11 @@ PipelineNode pipelineNode(const ClusterSnapshot& snapshot, const AccountLine& li
                  .state = shardCountText(stage.shards),
                  .figures = pipelineFigures(stage, line, moment),
                  .view = QStringLiteral("rows")};
+    if (moment == StageMoment::kNow)
+        addTime(snapshot, node.card,
+                [&](const TimeShare& one) { return one.stage == stage.number; });
+    if (node.card.line = stage.line; stage.line != 0)
+        node.card.figures.push_back({QObject::tr("SQL"), QObject::tr("line %1").arg(stage.line)});
     if (stage.inputs.empty())
         node.card.details << QObject::tr("from %1").arg(stageInputsText({}, stage));
     if (!stage.output.empty())
@@ -273,6 +288,16 @@ std::vector<PipelineNode> pipelineNodesOf(const ClusterSnapshot& snapshot, Stage
         nodes.push_back(std::move(node));
     };
     PipelineNode sink{ends.sink};
+    if (moment == StageMoment::kNow) {
+        addTime(snapshot, sink.card,
+                [](const TimeShare& one) { return one.kind == WorkKind::kSinks; });
+        // The time of reading is not known by table.
+        if (nodes.size() == 1)
+            addTime(snapshot, nodes.front().card, [](const TimeShare& one) {
+                return one.stage == 0 && one.kind >= WorkKind::kSource
+                       && one.kind <= WorkKind::kOperators;
+            });
+    }
     for (const AccountLine& line : std::span(lines).last(snapshot.stages.size())) {
         if (writesToSink(snapshot.stages[line.index], snapshot.sink))
             sink.inputs.push_back(nodes.size());

@@ -22,7 +22,9 @@ struct JobStage {
     QString state;
     bool failed = false;
     std::vector<StageFigure> figures;
-    QString view;  // that has more on this stage
+    QString view;            // that has more on this stage
+    double heat = 0;         // 0 to 1: its share of the time, weighted by how busy it is
+    std::uint32_t line = 0;  // of its SQL; set: the last figure is the link to it
     friend bool operator==(const JobStage&, const JobStage&) = default;
 };
 

@@ -1,5 +1,7 @@
 #include "ui/overview/pipeline_graph.h"
 
+#include "ui/overview/waiting_notice.h"
+
 #include <QEvent>
 #include <QPainter>
 #include <QScrollBar>
@@ -41,6 +43,9 @@ void PipelineGraph::setNodes(std::vector<PipelineNode> nodes)
         StageCard* card = cards_.emplace_back(new StageCard(theme_, widget()));
         connect(card, &StageCard::clicked, this,
                 [this, card] { Q_EMIT viewWanted(card->stage().view, card->stage().title); });
+        connect(card, &StageCard::lineWanted, this, [this, card](std::uint32_t line) {
+            if (!editJobAt(*this, line)) Q_EMIT viewWanted(card->stage().view, card->stage().title);
+        });
     }
     for (std::size_t i = 0; i < cards_.size(); ++i) {
         cards_[i]->setVisible(i < nodes_.size());

@@ -2,6 +2,7 @@
 
 #include "ui/models/event_feed_model.h"
 
+#include <QMouseEvent>
 #include <QPainter>
 #include <QTextLayout>
 
@@ -123,6 +124,14 @@ void StageCard::paintHead(QPainter& painter) const
     write(stage_.details);
 }
 
+void StageCard::mousePressEvent(QMouseEvent* event)
+{
+    if (stage_.line != 0 && figureRects(width()).back().contains(event->pos()))
+        Q_EMIT lineWanted(stage_.line);
+    else
+        QAbstractButton::mousePressEvent(event);
+}
+
 void StageCard::paintEvent(QPaintEvent*)
 {
     const Tokens& tokens = theme_.tokens();
@@ -133,8 +142,15 @@ void StageCard::paintEvent(QPaintEvent*)
     const qreal inset = border.widthF() / 2;
     painter.setPen(border);
     painter.setBrush(underMouse() ? tokens.surface3 : tokens.surface2);
-    painter.drawRoundedRect(QRectF(rect()).adjusted(inset, inset, -inset, -inset), space::kRadius,
-                            space::kRadius);
+    const QRectF card = QRectF(rect()).adjusted(inset, inset, -inset, -inset);
+    painter.drawRoundedRect(card, space::kRadius, space::kRadius);
+    if (stage_.heat > 0) {
+        constexpr double kTintMax = 0.25;
+        QColor tint = tokens.loadHigh;
+        tint.setAlphaF(static_cast<float>(kTintMax * stage_.heat));
+        painter.setBrush(tint);
+        painter.drawRoundedRect(card, space::kRadius, space::kRadius);
+    }
     paintHead(painter);
     const std::vector<QRect> rects = figureRects(width());
     for (std::size_t i = 0; i < rects.size(); ++i) {
@@ -143,7 +159,8 @@ void StageCard::paintEvent(QPaintEvent*)
         painter.setPen(tokens.textSoft);
         painter.drawText(rects[i], Qt::AlignTop, figure.label);
         painter.setFont(theme_.body());
-        painter.setPen(figure.warning ? tokens.loadMedium : tokens.text);
+        const bool isLink = stage_.line != 0 && i + 1 == rects.size();
+        painter.setPen(isLink ? tokens.accent : figure.warning ? tokens.loadMedium : tokens.text);
         painter.drawText(rects[i], Qt::AlignBottom, shownValue(figure));
     }
 }

@@ -20,7 +20,11 @@ public:
     // Texts and figures wrap into further rows instead of being cut.
     int heightForWidth(int width) const override;
 
+Q_SIGNALS:
+    void lineWanted(std::uint32_t line);
+
 protected:
+    void mousePressEvent(QMouseEvent* event) override;
     void paintEvent(QPaintEvent* event) override;
 
 private:

@@ -21,6 +21,15 @@ QAction* editJobAction(const QWidget& widget)
     return nullptr;
 }
 
+bool editJobAt(const QWidget& widget, std::uint32_t line)
+{
+    QAction* const action = editJobAction(widget);
+    if (action == nullptr) return false;
+    action->setProperty("line", line);
+    action->trigger();
+    return true;
+}
+
 WaitingNotice::WaitingNotice(EngineBridge& bridge, QWidget* parent) : QFrame(parent)
 {
     setProperty("role", QStringLiteral("message"));

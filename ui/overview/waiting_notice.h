@@ -11,6 +11,8 @@ namespace foreshard::ui {
 
 // The action that opens the job's editor in this widget's window. Null: the job cannot be edited.
 QAction* editJobAction(const QWidget& widget);
+// Opens the job's SQL at this line, unless that is 0. False: the job cannot be edited here.
+bool editJobAt(const QWidget& widget, std::uint32_t line);
 
 class WaitingNotice final : public QFrame {
     Q_OBJECT

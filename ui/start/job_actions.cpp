@@ -300,6 +300,9 @@ void JobActions::rollBack(std::uint32_t number)
 void JobActions::openForm(const JobDraft& draft, bool ofTarget)
 {
     Q_EMIT editRequested(draft, ofTarget ? std::optional(target_.entry) : std::nullopt);
+    QAction* const edit = action(JobAct::kEdit);
+    if (const int line = edit->property("line").toInt(); line > 0) Q_EMIT lineRequested(line);
+    edit->setProperty("line", 0);
 }
 
 // The file may have been edited since the last run, so the start may need reprocessing.

@@ -63,6 +63,7 @@ public:
 
 Q_SIGNALS:
     void opened(const foreshard::ui::SavedCluster& job);  // started from a form or a directory
+    void lineRequested(int line);                         // of the SQL; after editRequested()
     void editRequested(const foreshard::ui::JobDraft& draft,
                        const std::optional<foreshard::ui::SavedCluster>& origin);
     void deleted();

@@ -10,6 +10,13 @@ class QMenu;
 
 namespace foreshard::ui {
 
+enum class Pulse : std::uint8_t {
+    kUnknown,
+    kAlive,
+    kSilent,  // or dead
+    kStopped  // on purpose
+};
+
 struct TreeEntry {
     SavedCluster cluster = {};
     QString state = {};
@@ -17,6 +24,8 @@ struct TreeEntry {
     QString details = {};  // the tooltip
     bool failed = false;
     bool isIdle = false;  // no engine is expected to respond, so `state` applies even while open
+    Pulse pulse = Pulse::kUnknown;
+    QString alert = {};  // the most urgent one, of an entry that is not open
     friend bool operator==(const TreeEntry&, const TreeEntry&) = default;
 };
 

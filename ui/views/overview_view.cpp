@@ -3,6 +3,7 @@
 #include "ui/bridge/outages.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/overview/alerts_panel.h"
+#include "ui/overview/diagnosis_banner.h"
 #include "ui/overview/forecast_summary.h"
 #include "ui/overview/job_graph.h"
 #include "ui/overview/live_tail.h"
@@ -47,12 +48,13 @@ OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     auto* page = new QWidget(this);
     page->setMinimumWidth(kWidthMin);
     setWidget(page);
+    banner_ = new DiagnosisBanner(bridge_, theme, page);
     graph_ = new JobGraph(theme, page);
     pipeline_ = new PipelineGraph(theme, page);
     pipeline_->hide();
     rate_ = addChart(theme, tr("Records/s"));
     lag_ = addChart(theme, tr("Lag, s"));
-    lag_->setToolTip(tr("How long the oldest unprocessed record has waited"));
+    lag_->setToolTip(tr("How long the oldest record has waited for the sink"));
     forecast_ = new ForecastSummary(theme, page);
     alerts_ = new AlertsPanel(bridge_, theme, page);
     auto* row = new QHBoxLayout;
@@ -62,6 +64,7 @@ OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     column->setContentsMargins(space::kAroundPanel, space::kBetweenCards, space::kAroundPanel,
                                space::kUnit);
     column->setSpacing(space::kBetweenCards);
+    column->addWidget(banner_);
     column->addWidget(new WaitingNotice(bridge_, page));
     column->addWidget(graph_);
     column->addWidget(pipeline_);
@@ -76,6 +79,7 @@ OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* pa
             });
     connect(forecast_, &ForecastSummary::detailsWanted, this,
             [this] { Q_EMIT jumpWanted({.page = QStringLiteral("forecast")}); });
+    connect(banner_, &DiagnosisBanner::jumpWanted, this, &OverviewView::jumpWanted);
     connect(alerts_, &AlertsPanel::jumpWanted, this, &OverviewView::jumpWanted);
     connect(&bridge_, &EngineBridge::figuresChanged, this, &OverviewView::refresh);
     connect(&bridge_, &EngineBridge::linkChanged, this, &OverviewView::refresh);
@@ -112,6 +116,7 @@ void OverviewView::showEvent(QShowEvent* event)
 void OverviewView::refresh()
 {
     if (!isVisible() || !bridge_.snapshot()) return;
+    banner_->refresh(watch_ != nullptr ? watch_->limits() : HealthLimits());
     showGraph();
     forecast_->refresh(bridge_);
     if (watch_ != nullptr) alerts_->refresh(*watch_);

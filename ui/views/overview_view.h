@@ -10,6 +10,7 @@
 namespace foreshard::ui {
 
 class AlertsPanel;
+class DiagnosisBanner;
 class ForecastSummary;
 class JobGraph;
 class LoadChartsPanel;
@@ -40,6 +41,7 @@ private:
 
     EngineBridge& bridge_;
     const AlertWatch* watch_ = nullptr;
+    DiagnosisBanner* banner_ = nullptr;
     JobGraph* graph_ = nullptr;
     PipelineGraph* pipeline_ = nullptr;  // shown instead for a SQL job
     LoadChartsPanel* rate_ = nullptr;

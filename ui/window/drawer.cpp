@@ -1,5 +1,6 @@
 #include "ui/window/drawer.h"
 
+#include "ui/bridge/diagnosis_texts.h"
 #include "ui/models/event_feed_model.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
@@ -37,7 +38,7 @@ Drawer::Drawer(EngineBridge& bridge, AlertWatch& alerts, const Theme& theme, QWi
     for (int i = 0; i < kTabs; ++i)
         tabs_->addTab(QString());
     tabs_->installEventFilter(this);
-    model_ = new TextRowsModel({tr("Time (UTC)"), tr("Description"), tr("State")}, this);
+    model_ = new TextRowsModel({tr("Time"), tr("Description"), tr("State")}, this);
     table_ = makePlainTable(model_, tr("Rows of the drawer"), this);
     table_->setSelectionMode(QAbstractItemView::SingleSelection);
     table_->horizontalHeader()->hide();
@@ -84,6 +85,12 @@ void Drawer::buildActs(QWidget* bar)
         tr("Silences the selected alert, or all alerts, even if they recur"), [this] {
             const WallMillis until = alerts_.nowMs() + AlertBook::kSilenceMs;
             forAlerts([this, until](const QString& id) { alerts_.book().silence(id, until); });
+        });
+    add(tr("Send a test alert"), tr("Tests the webhook or command of the setting alert-to"),
+        [this] {
+            // An older engine could not decode the command.
+            if (bridge_.newest() && bridge_.newest()->diagnosis.isKnown())
+                bridge_.send(TestAlertCommand{}, {});
         });
     add(tr("Alert thresholds\u2026"), tr("Set the thresholds that raise alerts"),
         [this] { Q_EMIT limitsWanted(); });
@@ -151,9 +158,9 @@ std::vector<DrawerRow> Drawer::rowsOf(Tab tab) const
     if (!snapshot) return {};
     switch (tab) {
         case kAlerts:
-            return bridge_.rewound()
-                       ? alertRowsOf(*snapshot, bridge_.history())
-                       : alertRows(alerts_.book().active(), alerts_.nowMs(), bridge_.history());
+            return bridge_.rewound() ? alertRowsOf(*snapshot, bridge_.history())
+                                     : alertRows(alerts_.book().active(), alerts_.nowMs(),
+                                                 bridge_.history(), snapshot->diagnosis.incidents);
         case kTasks:
             return taskRows(*snapshot, bridge_.commands());
         case kAudit:
@@ -200,9 +207,10 @@ void Drawer::showRows()
             return row.wallMs > until;
         });
     std::vector<QStringList> cells;
+    const auto clock = tabs_->currentIndex() == kAlerts ? localClockText : formatTime;
     for (const DrawerRow& row : rows_)
         cells.push_back(
-            {row.wallMs == 0 ? tr("now") : formatTime(row.wallMs).left(8), row.text, row.state});
+            {row.wallMs == 0 ? tr("now") : clock(row.wallMs).left(8), row.text, row.state});
     if (cells.empty()) cells.push_back({QString(), tr("No entries."), QString()});
     model_->setRows(std::move(cells));
     // The text has all the room that the state does not need.

@@ -1,5 +1,6 @@
 #include "ui/window/drawer_rows.h"
 
+#include "ui/bridge/diagnosis_texts.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
@@ -7,6 +8,7 @@
 #include <QCoreApplication>
 
 #include <algorithm>
+#include <numeric>
 #include <set>
 
 namespace foreshard::ui {
@@ -95,18 +97,30 @@ void addWarnings(const SnapshotHistory& history, std::vector<DrawerRow>& rows)
 }  // namespace
 
 std::vector<DrawerRow> alertRows(const std::vector<Alert>& active, WallMillis nowMs,
-                                 const SnapshotHistory& history)
+                                 const SnapshotHistory& history,
+                                 const std::vector<Incident>& incidents)
 {
+    constexpr WallMillis kBelongsWithinMs = 3000;
     std::vector<DrawerRow> rows;
     for (const Alert& alert : active) {
-        QString state = tr("since %1").arg(formatTime(alert.sinceMs).left(8));
+        QString state = tr("since %1").arg(localClockText(alert.sinceMs));
         if (alert.acknowledged) state += tr(", acknowledged");
         if (alert.silentUntilMs > nowMs)
-            state += tr(", silenced until %1").arg(formatTime(alert.silentUntilMs).left(5));
+            state += tr(", silenced until %1").arg(localClockText(alert.silentUntilMs).left(5));
         rows.push_back(
             {0, alert.text + QStringLiteral(". ") + alert.why, state, alert.target, alert.id});
     }
     addWarnings(history, rows);
+    for (const Incident& one : incidents)
+        std::erase_if(rows, [&one](const DrawerRow& row) {
+            return row.wallMs != 0 && row.wallMs + kBelongsWithinMs >= one.beganMs
+                   && row.wallMs - kBelongsWithinMs <= one.seenMs;
+        });
+    for (const Incident& one : incidents)
+        rows.push_back({one.beganMs,
+                        incidentText(one),
+                        incidentSpanText(one),
+                        {.atMs = std::midpoint(one.beganMs, one.seenMs)}});
     std::stable_sort(rows.begin() + std::ssize(active), rows.end(),
                      [](const DrawerRow& a, const DrawerRow& b) { return a.wallMs > b.wallMs; });
     return rows;

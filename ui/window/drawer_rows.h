@@ -22,9 +22,10 @@ struct DrawerRow {
 };
 inline constexpr std::size_t kDrawerRowsMax = 200;
 
-// What is wrong now, and the warnings and errors before.
+// What is wrong now, the incidents, and the warnings and errors outside them. Times are local.
 std::vector<DrawerRow> alertRows(const std::vector<Alert>& active, WallMillis nowMs,
-                                 const SnapshotHistory& history);
+                                 const SnapshotHistory& history,
+                                 const std::vector<Incident>& incidents = {});
 // What was wrong at a past moment.
 std::vector<DrawerRow> alertRowsOf(const ClusterSnapshot& past, const SnapshotHistory& history);
 // What is under way: commands without an answer, plans, moves, drills.

@@ -171,7 +171,8 @@ std::vector<HealthPart> HealthHeader::partsNow() const
     const QString hint = conditionHint(condition);
     // A job whose rows wait in open windows has not caught up.
     const bool waits = condition == Condition::kIdle && stalledRowsOf(*snapshot);
-    if (!hint.isEmpty() && !waits)
+    const bool isAlerted = !parts.empty() && parts.front().sinceMs != 0;
+    if (!hint.isEmpty() && !waits && !isAlerted)
         parts.insert(parts.begin(),
                      {hint, HealthTone::kPlain, false, {.page = QStringLiteral("events")}});
     return parts;
@@ -191,7 +192,8 @@ void HealthHeader::showState()
     const bool runs = !stood && (condition == Condition::kRunning || past);
     const bool burns =
         (runs || (!past && condition == Condition::kIdle)) && any(HealthTone::kFailed);
-    const bool full = runs && !burns && any(HealthTone::kHigh);
+    const bool warns = condition == Condition::kIdle && !parts_.empty() && parts_[0].sinceMs != 0;
+    const bool full = (runs || warns) && !burns && any(HealthTone::kHigh);
     // Late and rejected records come last of what is wrong, and say nothing of load.
     const bool late = full && parts_.front().id == QStringLiteral("late");
     const bool rejects = full && parts_.front().id == QStringLiteral("rejected");
@@ -251,7 +253,6 @@ void HealthHeader::showParts(std::vector<HealthPart> parts)
     for (std::size_t i = 0; i < buttons_.size(); ++i) {
         const bool used = i < parts_.size();
         QToolButton* button = buttons_[i];
-        button->setText(used ? shownText(parts_[i]) : QString());
         if (!used) continue;
         button->setAccessibleName(parts_[i].text);
         const QString& why = parts_[i].why;
@@ -262,14 +263,19 @@ void HealthHeader::showParts(std::vector<HealthPart> parts)
     fit();
 }
 
-// What is wrong comes first: at the end a part may have no room, and is left out whole.
+// What is wrong comes first, and is shortened to fit. A later part without room is left out whole.
 void HealthHeader::fit()
 {
     int left = 0;
     bool room = true;
     for (std::size_t i = 0; i < buttons_.size(); ++i) {
         QToolButton* button = buttons_[i];
-        const int width = button->fontMetrics().horizontalAdvance(button->text()) + 2 * kAroundPart;
+        const QFontMetrics metrics = button->fontMetrics();
+        QString text = i < parts_.size() ? shownText(parts_[i]) : QString();
+        if (i == 0 && !parts_.empty() && parts_.front().wrong)
+            text = metrics.elidedText(text, Qt::ElideRight, line_->width() - 2 * kAroundPart - 1);
+        const int width = metrics.horizontalAdvance(text) + 2 * kAroundPart;
+        button->setText(text.replace(u'&', QStringLiteral("&&")));
         room = room && i < parts_.size() && left + width <= line_->width();
         if (room) button->setGeometry(left, 0, width, line_->height());
         if (button->isHidden() == room) button->setVisible(room);

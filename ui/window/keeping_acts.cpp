@@ -170,6 +170,21 @@ void KeepingActs::askWhereToRecord()
     if (!path.isEmpty()) saveRecording(path);
 }
 
+void KeepingActs::askWhereToBundle()
+{
+    SnapshotPtr status = parts_.bridge.link().survivor();
+    if (!status) status = parts_.bridge.newest();
+    if (!status || !parts_.bridge.insight().supportBundle) return;
+    const QString path = QFileDialog::getSaveFileName(
+        &parts_.window, tr("Save the status and logs, without secrets or rows"),
+        QDir::home().filePath(QStringLiteral("foreshard-support.json")), tr("JSON (*.json)"));
+    if (path.isEmpty()) return;
+    workAside(this, parts_.bridge.insight().supportBundle(*status, path.toStdString()),
+              [this, path](const Result<bool>& done) {
+                  tell(done.ok() ? Status{} : Status(done.error()), path);
+              });
+}
+
 void KeepingActs::askWhereToSave()
 {
     const QString path =
@@ -205,7 +220,9 @@ void KeepingActs::notify(const Alert& alert)
 {
     if (parts_.window.isVisible() && parts_.window.isActiveWindow()) return;  // its header says it
     QApplication::alert(&parts_.window);
-    if (persists_) showDesktopNotice(alert.text, alert.why);
+    const QString title =
+        parts_.name.isEmpty() ? alert.text : tr("%1: %2").arg(parts_.name, alert.text);
+    if (persists_) showDesktopNotice(title, alert.why);
 }
 
 }  // namespace foreshard::ui

@@ -29,6 +29,7 @@ public:
         StatusMessageBar& messages;
         TimeStrip& time;
         std::function<QWidget*()> page;  // the one that is seen
+        QString name = {};               // of the job or cluster
     };
     // `persists`: notes and limits are kept between starts.
     KeepingActs(Parts parts, bool persists);
@@ -47,6 +48,7 @@ public Q_SLOTS:
     void askWhereToSave();
     void askForReport();
     void askWhereToRecord();
+    void askWhereToBundle();
     void askForLimits();
 
 private:

@@ -23,6 +23,7 @@
 #include "ui/window/state_bar.h"
 #include "ui/window/status_message_bar.h"
 #include "ui/window/status_panels.h"
+#include "ui/window/survivor_panel.h"
 #include "ui/window/time_strip.h"
 #include "ui/window/window_menus.h"
 #include "ui/window/window_news.h"
@@ -74,7 +75,7 @@ MainWindow::MainWindow(EngineBridge& bridge, Theme& theme, Options options, QWid
     why_ = new WhySheet(bridge_, theme_, this);
     parts_.keeping =
         new KeepingActs({*this, bridge_, *parts_.alerts, *parts_.messages, *parts_.time,
-                         [this] { return parts_.pages->currentWidget(); }},
+                         [this] { return parts_.pages->currentWidget(); }, options_.cluster.name},
                         options_.persist);
     menus_ = new WindowMenus(parts_, options_.persist);
     news_ = new WindowNews(parts_);
@@ -124,6 +125,7 @@ void MainWindow::buildCentre()
     centre_->addWidget(parts_.pages);
     // A small window cuts pages off, or lets them scroll, and keeps its bars.
     centre_->setMinimumSize(360, 180);
+    column->addWidget(new SurvivorPanel(bridge_, theme_, centre), 1);
     column->addWidget(centre_, 1);
     parts_.time = new TimeStrip(bridge_, theme_, centre);
     parts_.drawer = new Drawer(bridge_, *parts_.alerts, theme_, centre);

@@ -92,6 +92,7 @@ void WindowMenus::buildFileMenu()
     add(tr("Create a report\u2026"), QKeySequence(QStringLiteral("Ctrl+R")),
         &KeepingActs::askForReport);
     add(tr("Save a recording\u2026"), {}, &KeepingActs::askWhereToRecord);
+    add(tr("Save a support bundle\u2026"), {}, &KeepingActs::askWhereToBundle);
     add(tr("Add a note\u2026"), QKeySequence(QStringLiteral("Ctrl+N")), &KeepingActs::askForNote);
     add(tr("Alert thresholds\u2026"), {}, &KeepingActs::askForLimits);
     file->insertSeparator(quit);

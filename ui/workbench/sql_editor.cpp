@@ -72,6 +72,16 @@ void SqlEditor::goToError()
     setFocus();
 }
 
+void SqlEditor::selectLine(int line)
+{
+    const QTextBlock block = document()->findBlockByNumber(line - 1);
+    if (!block.isValid()) return;
+    QTextCursor cursor(block);
+    cursor.movePosition(QTextCursor::EndOfBlock, QTextCursor::KeepAnchor);
+    setTextCursor(cursor);
+    setFocus();
+}
+
 void SqlEditor::replaceText(const QString& text)
 {
     const QString old = sql();

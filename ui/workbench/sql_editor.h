@@ -25,6 +25,7 @@ public:
     // Both count from 1. Line 0 removes the mark.
     void markError(int line, int column);
     void goToError();
+    void selectLine(int line);
     // Changes only the part that differs, as one step for Undo, and puts the cursor after it.
     void replaceText(const QString& text);
 

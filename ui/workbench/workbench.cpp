@@ -277,6 +277,8 @@ void Workbench::load(const JobDraft& job, const std::optional<SavedCluster>& ori
     showSettings(job);
 }
 
+void Workbench::showLine(int line) { editor_->job().selectLine(line); }
+
 void Workbench::showSettings(const JobDraft& job)
 {
     opened_.job = job;

@@ -33,6 +33,7 @@ public:
     // An empty draft is a new job. `origin`: the job, directory or cluster that the draft is of.
     // False: the user has chosen to keep unsaved changes instead.
     bool edit(const JobDraft& draft, const std::optional<SavedCluster>& origin = {});
+    void showLine(int line);  // of the job's SQL
     // Asks, and blocks, if the job or an ad hoc query would be lost. Call it before closing.
     bool confirmDiscard();
     bool isModified() const;

@@ -14,6 +14,8 @@
 #include "ui/window/main_window.h"
 #include "ui/window/status_message_bar.h"
 
+#include <QLabel>
+#include <QPushButton>
 #include <QTableView>
 #include <QtTest>
 
@@ -98,6 +100,55 @@ private Q_SLOTS:
         }
         QVERIFY(shell.window.showView(QStringLiteral("shards")));
         QCOMPARE(shell.window.currentView(), QStringLiteral("board"));
+    }
+
+    void diagnosis_isTheSameInBannerHeaderAndAlerts_andLeadsToItsRemedy()
+    {
+        const QString sentence = QStringLiteral("2 min behind: key 'a' is hot");
+        Shell shell;
+        shell.edit = [&](ClusterSnapshot& snapshot) {
+            snapshot.recordsPerSecond = 0;
+            snapshot.flow.lagMs = 120'000;
+            snapshot.diagnosis = {sentence.toStdString(),
+                                  {{.code = "hot-key",
+                                    .severity = EventSeverity::kError,
+                                    .text = "key 'a' is hot",
+                                    .sinceMs = 1,
+                                    .shard = ShardId{1}}}};
+        };
+        shell.bench.run(10);
+        QTRY_COMPARE(shell.window.findChild<QLabel*>(QStringLiteral("diagnosis"))->text(),
+                     sentence);
+        QVERIFY(shell.window.findChild<HealthHeader*>()->sentence().startsWith(sentence));
+        QTRY_COMPARE(shell.window.alerts().book().active().size(), 1U);
+        QCOMPARE(shell.window.alerts().book().active()[0].text, sentence);
+        visibleChild<QPushButton>(shell.window, QStringLiteral("Show the shard"))->click();
+        QCOMPARE(shell.window.currentView(), QStringLiteral("board"));
+    }
+
+    void silence_isNotifiedOnceWithTheName_unlessTheJobWasStopped()
+    {
+        EntryWatch watch;
+        const auto observe = [&watch](Pulse pulse, std::int64_t seconds) {
+            const TreeEntry entry{.cluster = {.where = {}, .name = QStringLiteral("shop")},
+                                  .pulse = pulse};
+            return watch.observe(entry, 1000 * seconds).value_or(EntryWatch::Notice()).title;
+        };
+        QVERIFY(observe(Pulse::kSilent, 20).isEmpty() && observe(Pulse::kAlive, 21).isEmpty());
+        QVERIFY(observe(Pulse::kSilent, 25).isEmpty());
+        QCOMPARE(observe(Pulse::kSilent, 31), QStringLiteral("shop has stopped responding"));
+        QVERIFY(observe(Pulse::kSilent, 50).isEmpty() && observe(Pulse::kAlive, 51).isEmpty());
+        QVERIFY(observe(Pulse::kStopped, 52).isEmpty() && observe(Pulse::kSilent, 90).isEmpty());
+    }
+
+    void deployment_thatRemovesOutputs_saysReplaceAndNamesThem()
+    {
+        ManageJobCommand deploy;
+        deploy.action = JobAction::kDeploy;
+        const Change change = describeJobCommand(
+            deploy, {.method = JobMethod::kReprocess, .notes = {"by_shop is removed"}});
+        QCOMPARE(change.verb, QStringLiteral("Replace"));
+        QVERIFY(change.warning.contains(u"removes these outputs: by_shop."));
     }
 
     void graph_labelsEveryFigure()
@@ -319,3 +370,6 @@ private Q_SLOTS:
 
 QTEST_MAIN(OverviewTest)
 #include "tst_overview.moc"
+#include "ui/deploy/deploy_texts.h"
+#include "ui/tree/entry_watch.h"
+#include "ui/window/health_header.h"

@@ -20,6 +20,7 @@ constexpr Tested kTested[] = {
     {"Save this page\u2026", "page_isSavedWhereTheDialogSays"},
     {"Create a report\u2026", "report_isWrittenWhereTheDialogSays"},
     {"Save a recording\u2026", "recording_isWrittenWhereTheDialogSays"},
+    {"Save a support bundle\u2026", "supportBundle_isWrittenWhereTheDialogSays"},
     {"Add a note\u2026", "note_isTypedInPlace_andKeptWithEnter"},
     {"Alert thresholds\u2026", "limits_areAskedFor_fromTheMenu"},
     {"Quit", "quit_closesTheWindow"},

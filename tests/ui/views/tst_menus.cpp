@@ -294,6 +294,21 @@ private Q_SLOTS:
         QTRY_VERIFY(stage.window.messages().text().contains(QStringLiteral("a.fsrec")));
     }
 
+    void supportBundle_isWrittenWhereTheDialogSays()
+    {
+        Stage stage;
+        stage.bench.bridge.insight().supportBundle = [](const ClusterSnapshot&,
+                                                        const std::string& path) -> Work<bool> {
+            return [path](const WorkWatch&) -> Result<bool> {
+                QFile file(QString::fromStdString(path));
+                return file.open(QIODevice::WriteOnly) && file.write("bundle") > 0;
+            };
+        };
+        QCOMPARE(stage.savedBy(QStringLiteral("Save a support bundle\u2026"),
+                               QStringLiteral("a.json")),
+                 QByteArray("bundle"));
+    }
+
     void note_isTypedInPlace_andKeptWithEnter()
     {
         Stage stage;
