@@ -47,7 +47,7 @@ class RecoveryTarget(PartitionedTest):
     def test_an_unchanged_shard_uploads_no_state_and_still_recovers(self):
         self.orders = NatsOrders(self, inputs=2)
         self.orders.send(500)
-        self.start_cluster(partitions=2, policy="fixed:50", query=f"""
+        self.start_cluster(partitions=2, policy="fixed:600000", query=f"""
             CREATE TABLE t (n BIGINT) WITH (uri = '{self.orders.uri}');
             SELECT count(DISTINCT n) AS c FROM t""")
         self.assert_results("c\n500\n")
@@ -55,24 +55,22 @@ class RecoveryTarget(PartitionedTest):
         def checkpoints():
             return {one["id"]: one["last_checkpoint"] for one in self.running()["shards"]}
 
+        def new_checkpoint(shard, after):
+            self.wait_for(lambda: not self.leader().ctl("checkpoint", shard, check=False).returncode)
+            self.wait_for(lambda: (checkpoints().get(shard) or {"id": 0})["id"] > after)
+            return checkpoints()[shard]
+
         def used(status):
-            """A shard's newest checkpoint may already be an empty one."""
             return [one for one in status["shards"] if one["records_applied"] > 10]
         status = self.running(
-            lambda status: sum(one["records_applied"] for one in used(status)) >= 1000 and all(
-                (one["last_checkpoint"] or {}).get("n") == one["applied_n"]
-                for one in status["shards"] if one["applied_n"]))
-        before = {one["id"]: one["last_checkpoint"] for one in used(status)}
-        self.assertTrue(before)
+            lambda status: sum(one["records_applied"] for one in used(status)) >= 1000)
+        before = {one["id"]: new_checkpoint(one["id"], 0) for one in used(status)}
+        self.assertGreater(max(one["keys"] for one in before.values()), 10)
         self.machines[1].end()
         self.running()
 
         for shard, old in before.items():
-            least = old["id"] + 1 if old["keys"] else old["id"]  # an empty one is not repeated
-            self.wait_for(lambda shard=shard, least=least: (
-                self.leader().ctl("checkpoint", shard, check=False)
-                and (checkpoints().get(shard) or {"id": 0})["id"] >= least))
-            self.assertEqual(checkpoints()[shard]["keys"], 0)
+            self.assertEqual(new_checkpoint(shard, old["id"])["keys"], 0)
         self.orders.send(1)
         self.assert_results("c\n501\n")
 
