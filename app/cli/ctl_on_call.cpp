@@ -228,7 +228,7 @@ void addCtlOnCallCommands(CLI::App& ctl, const CtlConnection& connection, int& e
     CLI::App* command = add("logs", "print the end of a machine's log",
                             [on, request] { return on.logs(*request); });
     addOption(*command, "machine NAME", request->machine, "name of the machine (the leader)");
-    addOption(*command, "--filter TEXT", request->filter, "only lines that contain this text");
+    addOption(*command, "--filter WORDS", request->filter, "only lines that contain this text");
     addOption(*command, "--lines N", request->lines, "number of lines (500)")
         ->check(CLI::Range(1U, 100'000U));
     add("test-alert", "send a test notification", [on] { return on.testAlert(); });

@@ -56,7 +56,10 @@ Console::Console(Options options)
     QObject::connect(&window_->tree(), &ui::EntryTree::workbenchChosen, window_.get(),
                      [this] { window_->showWorkbench(workbench()); });
     QObject::connect(&jobTimer_, &QTimer::timeout, window_.get(), [this] { open_.followJobs(); });
-    QObject::connect(&treeTimer_, &QTimer::timeout, window_.get(), [this] { refreshTree(); });
+    QObject::connect(&treeTimer_, &QTimer::timeout, window_.get(), [this] {
+        refreshTree();
+        if (options_.view.persist) saveSession();  // so that it survives a kill
+    });
     jobTimer_.start(100);
     treeTimer_.start(500);
 }
@@ -77,6 +80,11 @@ Status Console::start(const std::optional<ui::SavedCluster>& named)
     }
     if (named && !outcome.ok()) return outcome;
     if (!outcome.ok()) window_->showError(ui::engineText(outcome.error().message));
+    if (options_.view.persist) unsaved_.emplace(options_.jobs.root + QStringLiteral("/unsaved"));
+    if (unsaved_ && !unsaved_->left().isEmpty()) {
+        workbench().restore(unsaved_->left());
+        if (!named) window_->showWorkbench(*workbench_);
+    }
     refreshTree();
     return {};
 }
@@ -104,7 +112,11 @@ ui::Workbench& Console::workbench()
         open_.find(cluster)->actions->deploy(draft, edited, owner, done);
     };
     workbench_ = new ui::Workbench(theme_, list_.jobs(), std::move(host), window_.get());
-    window_->setCloseCheck([this] { return workbench_->confirmDiscard(); });
+    window_->setCloseCheck([this] {
+        const bool discards = workbench_->confirmDiscard();
+        if (discards) discarded_ = workbench_->unsaved();
+        return discards;
+    });
     QObject::connect(workbench_, &ui::Workbench::saved, workbench_,
                      [this](const ui::SavedCluster& job, bool started) {
                          if (started) open_.openOrReport(job);
@@ -142,8 +154,18 @@ void Console::refreshTree()
     window_->setEntries(std::move(entries));
 }
 
+void Console::keepUnsaved()
+{
+    if (!unsaved_ || workbench_ == nullptr) return;
+    const ui::UnsavedWork work = workbench_->unsaved();
+    const Status stored = unsaved_->store(work == discarded_ ? ui::UnsavedWork() : work);
+    if (!stored.ok() && !std::exchange(hasReportedUnsaved_, true))
+        ui::showDesktopNotice(window_->windowTitle(), ui::engineText(stored.error().message));
+}
+
 void Console::saveSession()
 {
+    keepUnsaved();
     std::vector<ui::SavedCluster> clusters;
     QVariantMap views;
     for (const OpenEntry& entry : open_.all()) {
@@ -153,6 +175,10 @@ void Console::saveSession()
                         entry.cluster);
         views[entry.cluster.where] = entry.view->currentView();
     }
+    // Another console may share the settings, so only a change is written.
+    const QVariantList session{views, window_->saveGeometry(), ui::themeKindName(theme_.kind()),
+                               clusters.empty() ? QString() : clusters.back().where};
+    if (std::exchange(savedSession_, session) == session) return;
     ui::noteLeftOpen(clusters);
     QSettings kept = ui::consoleSettings();
     kept.setValue(kViewsKey, views);

@@ -1,6 +1,7 @@
 #pragma once
 // Joins the window, the entries of its tree and the SQL workbench, and restores the last session.
 #include "app/console/entry_actions.h"
+#include "app/console/workbench/unsaved_file.h"
 #include "ui/tree/entry_watch.h"
 
 namespace foreshard {
@@ -36,6 +37,7 @@ private:
     void editJob(const ui::JobDraft& draft, const std::optional<ui::SavedCluster>& origin);
     void refreshTree();
     void saveSession();
+    void keepUnsaved();
 
     Options options_;
     ui::Theme theme_;
@@ -44,6 +46,10 @@ private:
     OpenEntries open_;
     EntryActions actions_;
     ui::Workbench* workbench_ = nullptr;
+    std::optional<UnsavedFile> unsaved_;
+    ui::UnsavedWork discarded_;  // by the user, when closing the window
+    bool hasReportedUnsaved_ = false;
+    QVariantList savedSession_;
     ui::EntryWatch watch_;
     QTimer jobTimer_;
     QTimer treeTimer_;

@@ -1,6 +1,7 @@
 #include "app/console/demo_backend.h"
 
 #include "app/console/demo/demo_player.h"
+#include "app/console/demo/sample_player.h"
 #include "app/console/demo/shop_evening.h"
 #include "app/console/jobs/quit_signals.h"
 #include "app/links/network_link.h"
@@ -72,13 +73,34 @@ Status startStory(bool onCluster, Backend& backend)
     return {};
 }
 
+Status startSample(bool onCluster, Backend& backend)
+{
+    const QuitSignalsBlocked blocked;
+    const std::string folder = backend.folder->path().toStdString();
+    FS_TRY(const auto player, SamplePlayer::start(folder, onCluster));
+    backend.story = std::make_shared<ui::SampleStory>([player] { return player->state(); });
+    if (onCluster) {
+        FS_TRY(backend.link, NetworkLink::remote(player->controlEndpoint(), false));
+        return {};
+    }
+    const RunSettings settings{{"query", {player->state().sql.toStdString()}},
+                               {"data", {folder + "/data"}},
+                               {"nodes", {"2"}},
+                               {"shards", {"4"}}};
+    FS_TRY(RunWords words, parseEngineOptions(settings));
+    words.listen = player->controlEndpoint();
+    return startDemoEngine(std::move(words), backend);
+}
+
 }  // namespace
 
 Status startDemo(const QString& scenario, Backend& backend)
 {
     RunWords words;
-    words.scenario = scenario.isEmpty() ? kDailyPeakScenario : scenario.toStdString();
+    words.scenario = scenario.isEmpty() ? ui::kSampleScenario : scenario.toStdString();
     FS_TRY_STATUS(makeDemoFolder(backend));
+    if (words.scenario == ui::kSampleScenario || words.scenario == ui::kClusterSampleScenario)
+        return startSample(words.scenario == ui::kClusterSampleScenario, backend);
     const bool onCluster = words.scenario == ui::kClusterDemoScenario;
     if (onCluster || words.scenario == kDailyPeakScenario) return startStory(onCluster, backend);
     FS_TRY_STATUS(useScenario(words));

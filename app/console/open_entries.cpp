@@ -4,6 +4,7 @@
 #include "app/console/clusters/local_machines.h"
 #include "app/console/jobs/job_directory.h"
 #include "app/console/open_backend.h"
+#include "ui/bridge/sample_story.h"
 #include "ui/theme/formatting.h"
 #include "ui/window/status_message_bar.h"
 #include "ui/window/status_panels.h"
@@ -183,7 +184,7 @@ ui::MainWindow::Options OpenEntries::prepare(OpenEntry& entry, const QString& st
     hooks->openDemo = [this](const QString& scenario) {
         close({});
         const QString name =
-            scenario.endsWith(u"-cluster") ? QObject::tr("Demo cluster") : QString();
+            scenario.endsWith(u"-cluster") ? QObject::tr("Sample cluster") : QString();
         QTimer::singleShot(0, &window_,
                            [=, this] { openOrReport({.where = scenario, .name = name}); });
     };
@@ -193,9 +194,10 @@ ui::MainWindow::Options OpenEntries::prepare(OpenEntry& entry, const QString& st
     ui::MainWindow::Options options = options_;
     options.cluster = entry.cluster;
     options.startView = startView;
+    const bool isSample = dynamic_cast<ui::SampleStory*>(entry.backend->story.get()) != nullptr;
+    const bool isDemo = entry.cluster.kind == ui::ClusterKind::kDemo;
     if (startView.isEmpty())
-        options.startView =
-            QLatin1String(entry.cluster.kind == ui::ClusterKind::kDemo ? "forecast" : "overview");
+        options.startView = QLatin1String(isSample ? "board" : isDemo ? "forecast" : "overview");
     return options;
 }
 

@@ -21,7 +21,9 @@ namespace {
 
 QString scenarioWords()
 {
-    QString text = QStringLiteral("The demo's scenario.");
+    QString text = QStringLiteral(
+        "The demo's scenario. sample (the default): a burst, a drag and a failure in a SQL job. "
+        "sample-cluster: the same on three local machines.");
     for (const Scenario& scenario : scenarios())
         text +=
             QStringLiteral(" %1: %2.")
@@ -31,7 +33,7 @@ QString scenarioWords()
 
 QString scenarioNames()
 {
-    QStringList names;
+    QStringList names{QStringLiteral("sample"), QStringLiteral("sample-cluster")};
     for (const Scenario& scenario : scenarios())
         names << QString::fromStdString(scenario.name);
     return names.join(QLatin1Char('|'));
@@ -45,7 +47,7 @@ QList<QCommandLineOption> consoleOptions()
     manual.setFlags(QCommandLineOption::HiddenFromHelp);
     return {
         {QStringLiteral("demo"),
-         QStringLiteral("Run an embedded engine on a synthetic online shop.")},
+         QStringLiteral("Run the sample: an embedded engine on generated orders.")},
         {QStringLiteral("scenario"), scenarioWords(), scenarioNames()},
         {QStringLiteral("open"), QStringLiteral("Open a data directory or a recording, read-only."),
          QStringLiteral("DIR|FILE")},

@@ -29,6 +29,14 @@ bool isOfSource(const std::string& key, const CLI::App& run)
            && run.get_option_no_throw("--" + key.substr(point + 1)) != nullptr;
 }
 
+// An address may have a login before its host, or in a parameter.
+std::string unlessSecret(const std::string& value)
+{
+    for (const char* sign : {"@", "password", "secret=", "token="})
+        if (value.find(sign) != std::string::npos) return "(secret)";
+    return value;
+}
+
 }  // namespace
 
 std::string configPathOf(const CLI::App& app)
@@ -90,7 +98,9 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
         const Value& value = line->value;
         if (ofSource || (section == "run" && key == "set")) {
             for (const std::string& text : value.texts)
-                said += " " + ofSources.inputs.emplace_back(ofSource ? key + '=' + text : text);
+                said += " "
+                        + unlessSecret(
+                            ofSources.inputs.emplace_back(ofSource ? key + '=' + text : text));
             continue;
         }
         check(section, key, value, place);
@@ -105,7 +115,8 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
         places_[key] = place;
         said += " " + key + "=";
         for (const std::string& text : value.texts)
-            said += (said.back() == '=' ? "" : ",") + (key == "alert-to" ? "(secret)" : text);
+            said += (said.back() == '=' ? "" : ",")
+                    + (key == "alert-to" ? "(secret)" : unlessSecret(text));
         entries.push_back(std::move(item));
     }
     if (!ofSources.inputs.empty()) entries.push_back(ofSources);

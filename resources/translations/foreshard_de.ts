@@ -4,6 +4,70 @@
 <TS version="2.1" language="de">
 <context>
     <name>console</name>
+    <message><source>Foreshard runs SQL on streams, exactly once. It divides a job into shards, forecasts their load, and gives each one the checkpoint interval that it needs to recover in time.</source><translation>Foreshard führt SQL auf Streams aus, genau einmal. Es teilt einen Job in Shards, sagt ihre Last voraus und gibt jedem das Checkpoint-Intervall, das er für eine rechtzeitige Wiederherstellung braucht.</translation></message>
+    <message><source>See in a minute why each shard has its own checkpoint interval.</source><translation>In einer Minute sehen, warum jeder Shard sein eigenes Checkpoint-Intervall hat.</translation></message>
+    <message><source>Try a sample</source><translation>Beispiel ausprobieren</translation></message>
+    <message><source>Sample</source><translation>Beispiel</translation></message>
+    <message><source>Sample cluster</source><translation>Beispiel-Cluster</translation></message>
+    <message><source>The sample has failed</source><translation>Das Beispiel ist fehlgeschlagen</translation></message>
+    <message><source>Show the SQL</source><translation>SQL zeigen</translation></message>
+    <message><source>The sample's SQL</source><translation>Das SQL des Beispiels</translation></message>
+    <message><source>Busy shards had recent checkpoints, and quiet shards had few rows to replay. The page Checkpoints shows each shard's recovery.</source><translation>Ausgelastete Shards hatten frische Checkpoints, ruhige wenig nachzuspielen. Die Seite Checkpoints zeigt die Wiederherstellung jedes Shards.</translation></message>
+    <message><source>4 of 4: Recovered in %1, which misses the target of %2</source><translation>4 von 4: In %1 wiederhergestellt, das Ziel von %2 ist verfehlt</translation></message>
+    <message><source>4 of 4: Recovered in %1, within the target of %2</source><translation>4 von 4: In %1 wiederhergestellt, innerhalb des Ziels von %2</translation></message>
+    <message><source>The shards load their checkpoints, and replay the rows after them.</source><translation>Die Shards laden ihre Checkpoints und spielen die Zeilen danach nach.</translation></message>
+    <message><source>The sale is over, and the lag has gone from %1 to %2. Now kill %3, which has %4. The intervals were chosen so that it recovers within %5.</source><translation>Die Aktion ist vorbei, und der Rückstand ist von %1 auf %2 gewechselt. Beenden Sie jetzt %3 mit %4. Die Intervalle sind so gewählt, dass die Wiederherstellung höchstens %5 dauert.</translation></message>
+    <message><source>4 of 4: Recover from a failure</source><translation>4 von 4: Einen Ausfall überstehen</translation></message>
+    <message><source>The lag was %1 at its highest, and is now %2.</source><translation>Der Rückstand betrug höchstens %1 und ist jetzt %2.</translation></message>
+    <message><source>3 of 4: The shard has moved while the job ran</source><translation>3 von 4: Der Shard ist im laufenden Job umgezogen</translation></message>
+    <message><source>%1 has both busy shops, and the lag is %2. To keep its replay short, %3 takes a checkpoint every %4; quiet shards wait up to %5.</source><translation>%1 hat beide ausgelasteten Shops, und der Rückstand ist %2. Damit das Nachspielen kurz bleibt, schreibt %3 alle %4 einen Checkpoint; ruhige Shards warten bis zu %5.</translation></message>
+    <message><source>3 of 4: Drag %1 to another column</source><translation>3 von 4: Ziehen Sie %1 in eine andere Spalte</translation></message>
+    <message><source>The shop has announced a sale. More rows take longer to replay, so the interval of %1 has already gone from %2 to %3. Quiet shards still wait up to %4.</source><translation>Der Shop hat eine Aktion angekündigt. Mehr Zeilen brauchen länger zum Nachspielen, daher ist das Intervall von %1 schon von %2 auf %3 gewechselt. Ruhige Shards warten weiter bis zu %4.</translation></message>
+    <message><source>2 of 4: A burst is forecast in %1 s</source><translation>2 von 4: In %1 s wird eine Lastspitze erwartet</translation></message>
+    <message><source>After a failure, a shard replays its rows since its last checkpoint. To recover within %1, busy %2 takes one every %3. A quiet shard has little to replay, and waits up to %4.</source><translation>Nach einem Ausfall spielt ein Shard seine Zeilen seit dem letzten Checkpoint nach. Um in %1 wiederhergestellt zu sein, schreibt der ausgelastete %2 alle %3 einen. Ein ruhiger Shard hat wenig nachzuspielen und wartet bis zu %4.</translation></message>
+    <message><source>1 of 4: Each shard has its own checkpoint interval</source><translation>1 von 4: Jeder Shard hat sein eigenes Checkpoint-Intervall</translation></message>
+    <message><source>No more orders arrive. Play it again, or write a job of your own.</source><translation>Es kommen keine Bestellungen mehr. Spielen Sie es erneut ab, oder schreiben Sie einen eigenen Job.</translation></message>
+    <message><source>The sample has ended</source><translation>Das Beispiel ist zu Ende</translation></message>
+    <message><source>A SQL job scores generated orders for fraud, shop by shop. Two shops have nearly all orders.</source><translation>Ein SQL-Job prüft erzeugte Bestellungen je Shop auf Betrug. Zwei Shops haben fast alle Bestellungen.</translation></message>
+    <message><source>Starting the sample</source><translation>Das Beispiel startet</translation></message>
+    <message><source>Share of load</source><translation>Anteil der Last</translation></message>
+    <message><source>%1 shards of stage %2 on %3, with %4 of the load. Select to unfold</source><translation>%1 Shards der Stufe %2 auf %3, mit %4 der Last. Zum Aufklappen auswählen</translation></message>
+    <message><source>Read/s</source><translation>Gelesen/s</translation></message>
+    <message><source>%1 machines</source><translation>%1 Maschinen</translation></message>
+    <message><source>1 machine</source><translation>1 Maschine</translation></message>
+    <message><source>Load, in %</source><translation>Last, in %</translation></message>
+    <message><source>Load of the job, %</source><translation>Last des Jobs, %</translation></message>
+    <message><source>Shown in the chart</source><translation>Im Diagramm gezeigt</translation></message>
+    <message><source>Load and capacity</source><translation>Last und Kapazität</translation></message>
+    <message><source>Maximum</source><translation>Maximum</translation></message>
+    <message><source>Minimum</source><translation>Minimum</translation></message>
+    <message><source>Time to start one</source><translation>Startdauer</translation></message>
+    <message><source>Wanted</source><translation>Gewünscht</translation></message>
+    <message><source>Draining</source><translation>Wird geleert</translation></message>
+    <message><source>In service</source><translation>In Betrieb</translation></message>
+    <message><source>Move the selected shards; with Shift, add to a draft</source><translation>Die ausgewählten Shards verschieben; mit Umschalt in den Entwurf</translation></message>
+    <message><source>Choose a column; Enter moves, Space adds to a draft, Esc cancels</source><translation>Spalte wählen; Eingabe verschiebt, Leertaste ergänzt den Entwurf, Esc bricht ab</translation></message>
+    <message><source>The highest load exceeds</source><translation>Die höchste Last übersteigt</translation></message>
+    <message><source>Find a command, a shard, a machine, a time or a key</source><translation>Befehl, Shard, Maschine, Zeit oder Schlüssel suchen</translation></message>
+    <message><source>Runs on</source><translation>Läuft auf</translation></message>
+    <message><source>needs a split</source><translation>muss geteilt werden</translation></message>
+    <message><source>%1: drop on a column to move</source><translation>%1: zum Verschieben auf einer Spalte ablegen</translation></message>
+    <message><source>balance the load</source><translation>Last ausgleichen</translation></message>
+    <message><source>Click a name to see its shards, or drop shards on it</source><translation>Einen Namen anklicken, um seine Shards zu sehen, oder Shards darauf ablegen</translation></message>
+    <message><source>All columns</source><translation>Alle Spalten</translation></message>
+    <message><source>%1 is down: choose another column</source><translation>%1 ist ausgefallen: eine andere Spalte wählen</translation></message>
+    <message><source>Start on: %1</source><translation>Beginnen auf: %1</translation></message>
+    <message><source>On: keep a live copy elsewhere</source><translation>An: anderswo eine laufende Kopie halten</translation></message>
+    <message><source>draft → %1</source><translation>Entwurf → %1</translation></message>
+    <message><source>Drag a card to draft a move; nothing changes until you apply it.</source><translation>Eine Karte ziehen, um einen Umzug zu entwerfen; erst das Anwenden ändert etwas.</translation></message>
+    <message><source>Draft a move to</source><translation>Umzug entwerfen nach</translation></message>
+    <message><source>Draft a move…</source><translation>Umzug entwerfen…</translation></message>
+    <message><source>Balance the load…</source><translation>Last ausgleichen…</translation></message>
+    <message><source>Move…</source><translation>Verschieben…</translation></message>
+    <message><source>Kill (drill)…</source><translation>Beenden (Übung)…</translation></message>
+    <message><source>Cordon or uncordon</source><translation>Sperren oder freigeben</translation></message>
+    <message><source>Shard forecast</source><translation>Shard-Prognose</translation></message>
+    <message><source>From %1. The job appears here once it responds.</source><translation>Von %1. Der Job erscheint hier, sobald eine Antwort kommt.</translation></message>
     <message><source>parsing</source><translation>Parsen</translation></message>
     <message><source>functions</source><translation>Funktionen</translation></message>
     <message><source>operators</source><translation>Operatoren</translation></message>
@@ -151,7 +215,6 @@
     <message><source>%1 into %2</source><translation>%1 in %2</translation></message>
     <message><source>%1 is %2</source><translation>%1 %2</translation></message>
     <message><source>%1 is down</source><translation>%1 ist ausgefallen</translation></message>
-    <message><source>%1 is down: choose another node</source><translation>%1 ist ausgefallen: einen anderen Knoten wählen</translation></message>
     <message><source>%1 lines were rejected. First: %2. Latest: %3.</source><translation>%1 Zeilen wurden abgewiesen. Die erste: %2. Die neueste: %3.</translation></message>
     <message><source>%1 maybe</source><translation>%1 vielleicht</translation></message>
     <message><source>%1 members, %2 voting: an entry is committed when %3 of them have stored it, so %4 may fail.</source><translation>%1 Mitglieder, %2 stimmen ab: ein Eintrag gilt, wenn %3 ihn haben; %4 dürfen ausfallen.</translation></message>
@@ -194,7 +257,6 @@
     <message><source>%1 is taking over</source><translation>%1 übernimmt</translation></message>
     <message><source>%1 to %2</source><translation>%1 bis %2</translation></message>
     <message><source>%1 UTC</source><translation>%1 UTC</translation></message>
-    <message><source>%1 UTC  %2</source><translation>%1 UTC  %2</translation></message>
     <message><source>%1 was not found: %2. It may be older than the retained records.</source><translation>%1 nicht gefunden: %2. Vielleicht ist es älter als die aufbewahrten Records.</translation></message>
     <message><source>%1, %2 checkpoint %3&#xa;%4, %5 keys&#xa;snapshot %6, store %7&#xa;%8</source><translation>%1, Checkpoint %3 (%2)&#xa;%4, %5 Schlüssel&#xa;Snapshot %6, Speichern %7&#xa;%8</translation></message>
     <message><source>%1, %2 of them full</source><translation>%1, davon %2 volle</translation></message>
@@ -208,7 +270,6 @@
     <message><source>%1, in frames: %2 verified, %3 maybe</source><translation>%1, in Frames: %2 geprüft, %3 vielleicht</translation></message>
     <message><source>%1: %2 verified, %3 maybe</source><translation>%1: %2 geprüft, %3 vielleicht</translation></message>
     <message><source>%1: searching…</source><translation>%1: Suche läuft…</translation></message>
-    <message><source>%1: drop on a node to move</source><translation>%1: zum Verschieben auf einem Knoten ablegen</translation></message>
     <message><source>%1: no reply in %2 s: the engine may be busy reading segments: try again.</source><translation>%1: keine Antwort in %2 s: vielleicht liest die Engine noch Segmente: noch einmal versuchen.</translation></message>
     <message><source>%1: none</source><translation>%1: keine</translation></message>
     <message><source>%1: standby %2</source><translation>%1: Standby %2</translation></message>
@@ -225,7 +286,6 @@
     <message><source>a full lane is %1 records</source><translation>eine volle Bahn sind %1 Records</translation></message>
     <message><source>each mark is a change of owner</source><translation>ein Strich ist ein Wechsel des Besitzers</translation></message>
     <message><source>a node failed; %1 recovered in %2</source><translation>ein Knoten fiel aus; %1 war nach %2 zurück</translation></message>
-    <message><source>A node's load exceeds</source><translation>Die Last eines Knotens übersteigt</translation></message>
     <message><source>The next burst will overload this node and delay records. Move or split one of its shards.</source><translation>Die nächste Lastspitze überlastet diesen Knoten und verzögert Records. Einen seiner Shards verschieben oder teilen.</translation></message>
     <message><source>Showing the past: changes are disabled.   Arrows: select</source><translation>Die Vergangenheit wird gezeigt: keine Änderungen möglich.   Pfeile: auswählen</translation></message>
     <message><source>Cost per record</source><translation>Kosten je Record</translation></message>
@@ -292,7 +352,6 @@
     <message><source>Delete the cluster %1</source><translation>Cluster %1 löschen</translation></message>
     <message><source>Delete the cluster…</source><translation>Cluster löschen…</translation></message>
     <message><source>Deleting…</source><translation>Wird gelöscht…</translation></message>
-    <message><source>Demo cluster</source><translation>Demo-Cluster</translation></message>
     <message><source>Directories</source><translation>Verzeichnisse</translation></message>
     <message><source>Disk free</source><translation>Platte frei</translation></message>
     <message><source>Each machine is a process, and keeps running after you quit the console. Three machines survive the loss of one.</source><translation>Jede Maschine ist ein Prozess und läuft nach dem Beenden der Konsole weiter. Drei Maschinen überstehen den Ausfall von einer.</translation></message>
@@ -372,7 +431,6 @@
     <message><source>Viewer: sees metrics, records and results</source><translation>Betrachter: sieht Metriken, Records und Ergebnisse</translation></message>
     <message><source>Wait until the last action has finished.</source><translation>Warten, bis die letzte Aktion abgeschlossen ist.</translation></message>
     <message><source>Waiting until the cluster is ready…</source><translation>Wartet, bis der Cluster bereit ist…</translation></message>
-    <message><source>Watch a forecast prepare a job for its peak load.</source><translation>Zusehen, wie eine Prognose einen Job auf seine Lastspitze vorbereitet.</translation></message>
     <message><source>Welcome to Foreshard</source><translation>Willkommen bei Foreshard</translation></message>
     <message><source>Write SQL over files, Kafka, NATS or PostgreSQL.</source><translation>SQL über Dateien, Kafka, NATS oder PostgreSQL schreiben.</translation></message>
     <message><source>Write its job</source><translation>Seinen Job schreiben</translation></message>
@@ -389,14 +447,12 @@
     <message><source>■ recording</source><translation>■ Aufzeichnung</translation></message>
     <message><source>▲ Alerts %1</source><translation>▲ Alarme %1</translation></message>
     <message><source>Alerts, tasks, audit, events</source><translation>Alarme, Aufgaben, Audit, Ereignisse</translation></message>
-    <message><source>All nodes</source><translation>Alle Knoten</translation></message>
     <message><source>all records are applied</source><translation>alle Records sind angewendet</translation></message>
     <message><source>All severities</source><translation>Alle</translation></message>
     <message><source>caught up</source><translation>kein Rückstand</translation></message>
     <message><source>Rewinds all pages to the time of this checkpoint</source><translation>Setzt alle Seiten auf den Zeitpunkt dieses Checkpoints</translation></message>
     <message><source>already on %1</source><translation>schon auf %1</translation></message>
     <message><source>An engine is running on this directory. These are its files at %1.</source><translation>Auf diesem Verzeichnis läuft eine Engine. Dies sind ihre Dateien um %1.</translation></message>
-    <message><source>an engine is running, not connected</source><translation>eine Engine läuft, nicht verbunden</translation></message>
     <message><source>An offset is a whole number, starting at 0</source><translation>Ein Offset ist eine ganze Zahl ab 0</translation></message>
     <message><source>Delivery</source><translation>Zustellung</translation></message>
     <message><source>and %1 more</source><translation>und %1 weitere</translation></message>
@@ -419,7 +475,6 @@
     <message><source>Engine default</source><translation>Standard der Engine</translation></message>
     <message><source>display name</source><translation>Anzeigename</translation></message>
     <message><source>Requested by</source><translation>Auftrag von</translation></message>
-    <message><source>requested → %1</source><translation>Auftrag → %1</translation></message>
     <message><source>sent, no reply yet</source><translation>gesendet, noch keine Antwort</translation></message>
     <message><source>waiting for the engine…</source><translation>Warten auf die Engine…</translation></message>
     <message><source>Control log</source><translation>Control-Log</translation></message>
@@ -433,9 +488,7 @@
     <message><source>Estimated recovery time</source><translation>Wiederherstellung (Prognose)</translation></message>
     <message><source>Recovery</source><translation>Wiederherstellung</translation></message>
     <message><source>Back to live</source><translation>Zurück zu live</translation></message>
-    <message><source>balance the nodes</source><translation>Knoten ausgleichen</translation></message>
     <message><source>Release manual placements</source><translation>Manuelle Platzierungen freigeben</translation></message>
-    <message><source>Balance the nodes…</source><translation>Knoten ausgleichen…</translation></message>
     <message><source>Base</source><translation>Basis</translation></message>
     <message><source>Reason</source><translation>Grund</translation></message>
     <message><source>committing</source><translation>wird festgeschrieben</translation></message>
@@ -521,7 +574,7 @@
     <message><source>covered by the shard's latest checkpoint</source><translation>im neuesten Checkpoint des Shards enthalten</translation></message>
     <message><source>deleted</source><translation>gelöscht</translation></message>
     <message><source>delivery to the sink is not known</source><translation>Zustellung an die Senke ist nicht bekannt</translation></message>
-    <message><source>interval (scale: 50 ms to 10 s)</source><translation>Intervall (Skala: 50 ms bis 10 s)</translation></message>
+    <message><source>interval (scale: 50 ms to 10 min)</source><translation>Intervall (Skala: 50 ms bis 10 min)</translation></message>
     <message><source>its shard was merged into another one</source><translation>sein Shard wurde mit einem anderen zusammengelegt</translation></message>
     <message><source>restorable</source><translation>wiederherstellbar</translation></message>
     <message><source>savepoint</source><translation>Savepoint</translation></message>
@@ -593,7 +646,6 @@
     <message><source>Checkpoints</source><translation>Checkpoints</translation></message>
     <message><source>Checkpoints, newest first</source><translation>Checkpoints, neueste zuerst</translation></message>
     <message><source>Select a cell; rewind all pages to its time</source><translation>Zelle wählen und alles in ihrem Moment sehen</translation></message>
-    <message><source>Choose a node; Enter moves, Space adds to a draft, Esc cancels</source><translation>Knoten wählen; Enter verschiebt, Leertaste sammelt, Esc bricht ab</translation></message>
     <message><source>Class</source><translation>Klasse</translation></message>
     <message><source>Close</source><translation>Schließen</translation></message>
     <message><source>Cluster</source><translation>Cluster</translation></message>
@@ -602,7 +654,6 @@
     <message><source>Committed index</source><translation>Commit-Index</translation></message>
     <message><source>Connect</source><translation>Verbinden</translation></message>
     <message><source>◌ connecting</source><translation>◌ verbindet</translation></message>
-    <message><source>◌ connecting to %1</source><translation>◌ verbindet mit %1</translation></message>
     <message><source>Summary</source><translation>Übersicht</translation></message>
     <message><source>Copy</source><translation>Kopieren</translation></message>
     <message><source>leader</source><translation>Leader</translation></message>
@@ -664,18 +715,14 @@
     <message><source>forecast %1</source><translation>Prognose %1</translation></message>
     <message><source>Before</source><translation>Vorher</translation></message>
     <message><source>After</source><translation>Nachher</translation></message>
-    <message><source>Staged: %1</source><translation>Geplant: %1</translation></message>
     <message><source>Split of %1</source><translation>Teil von %1</translation></message>
     <message><source>Merge of %1</source><translation>Vereint: %1</translation></message>
     <message><source>Load from %1</source><translation>Last von %1</translation></message>
-    <message><source>Drag a card to stage a move; nothing changes until you apply it.</source><translation>Eine Karte ziehen, um einen Umzug vorzumerken; erst Anwenden ändert etwas.</translation></message>
-    <message><source>Stage a move to</source><translation>Umzug vormerken nach</translation></message>
     <message><source>Split %1: place the new shard on</source><translation>%1 teilen: neuer Shard auf</translation></message>
     <message><source>Checkpoint interval of %1</source><translation>Checkpoint-Intervall von %1</translation></message>
     <message><source>Steps of the draft</source><translation>Schritte des Entwurfs</translation></message>
     <message><source>Change: %1</source><translation>Ändern: %1</translation></message>
     <message><source>Shards for the key: %1</source><translation>Shards für den Schlüssel: %1</translation></message>
-    <message><source>First node: %1</source><translation>Erster Knoten: %1</translation></message>
     <message><source>%1 is not running yet</source><translation>%1 läuft noch nicht</translation></message>
     <message><source>Duration: %1   Pause per shard: %2   State to load: %3   Replay: %4 records</source><translation>Dauer: %1   Pause je Shard: %2   Zu ladender Zustand: %3   Wiederholung: %4 Datensätze</translation></message>
     <message><source>On the current load: %1</source><translation>Bei der aktuellen Last: %1</translation></message>
@@ -689,9 +736,7 @@
     <message><source>Latest plan: %1 · %2</source><translation>Neuester Plan: %1 · %2</translation></message>
     <message><source>Hide plans</source><translation>Pläne ausblenden</translation></message>
     <message><source>All plans (%1)</source><translation>Alle Pläne (%1)</translation></message>
-    <message><source>exceeds one node</source><translation>über einem Knoten</translation></message>
     <message><source>slow recovery</source><translation>Ziel verfehlt</translation></message>
-    <message><source>staged → %1</source><translation>geplant → %1</translation></message>
     <message><source>%1 on %2, forecast load %3, %4</source><translation>%1 auf %2, prognostizierte Last %3, %4</translation></message>
     <message><source>standby on %1</source><translation>Standby auf %1</translation></message>
     <message><source>Low (p10)</source><translation>Niedrig (p10)</translation></message>
@@ -787,7 +832,7 @@
     <message><source>Rehearsed on the loads of the last %1 s, with a node failure and little state</source><translation>Geprobt mit den Lasten der letzten %1 s, mit einem Knotenausfall und wenig Zustand</translation></message>
     <message><source>Peak load</source><translation>Spitzenlast</translation></message>
     <message><source>Drag</source><translation>Ziehen</translation></message>
-    <message><source>Drag a card to a node, or press M.   D: draft   S: split   J: merge   B: balance   I: interval   C: checkpoint   T: table</source><translation>Karte ziehen oder M.   D: Entwurf   S: teilen   J: zusammenlegen   B: ausgleichen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
+    <message><source>Drag a card to a column, or press M.   D: draft   S: split   J: merge   B: balance   I: interval   C: checkpoint   T: table</source><translation>Karte ziehen oder M.   D: Entwurf   S: teilen   J: zusammenlegen   B: ausgleichen   I: Intervall   C: Checkpoint   T: Tabelle</translation></message>
     <message><source>Drag to zoom; double-click to rewind all pages to that moment</source><translation>Ziehen zeigt es näher, ein Doppelklick zeigt alles in diesem Moment</translation></message>
     <message><source>Drag, Esc</source><translation>Ziehen, Esc</translation></message>
     <message><source>drain %1</source><translation>%1 leeren</translation></message>
@@ -828,7 +873,6 @@
     <message><source>Filter events by text</source><translation>Ereignisse nach Text filtern</translation></message>
     <message><source>Filter the shards</source><translation>Shards filtern</translation></message>
     <message><source>Find a command</source><translation>Befehl finden</translation></message>
-    <message><source>Find a command, a shard, a node, a time or a key</source><translation>Befehl, Shard, Knoten, Zeit oder Schlüssel finden</translation></message>
     <message><source>Find a word</source><translation>Wort suchen</translation></message>
     <message><source>Find a word in the handbook</source><translation>Ein Wort im Handbuch suchen</translation></message>
     <message><source>Find its last record</source><translation>Seinen letzten Record finden</translation></message>
@@ -851,7 +895,6 @@
     <message><source>From</source><translation>Von</translation></message>
     <message><source>From (UTC)</source><translation>Von (UTC)</translation></message>
     <message><source>from %1 to %2</source><translation>von %1 bis %2</translation></message>
-    <message><source>From %1. Nodes, shards and their loads appear here once it responds.</source><translation>Von %1. Knoten, Shards und ihre Last erscheinen, sobald sie antwortet.</translation></message>
     <message><source>full</source><translation>voll</translation></message>
     <message><source>█ full</source><translation>█ voll</translation></message>
     <message><source>Rewind</source><translation>Zurückspulen</translation></message>
@@ -944,12 +987,6 @@
     <message><source>△ rows rejected</source><translation>△ Zeilen abgelehnt</translation></message>
     <message><source>Forecast model unavailable, using recent load</source><translation>Prognosemodell nicht verfügbar, die jüngste Last gilt</translation></message>
     <message><source>Forecast model inaccurate, using recent load</source><translation>Prognosemodell ungenau, die jüngste Last gilt</translation></message>
-    <message><source>Forecast error not measured yet</source><translation>Prognosefehler noch nicht gemessen</translation></message>
-    <message><source>Forecast error equal to a moving average</source><translation>Prognosefehler wie beim gleitenden Mittel</translation></message>
-    <message><source>Forecast error %1 % below a moving average</source><translation>Prognosefehler %1 % unter dem gleitenden Mittel</translation></message>
-    <message><source>Forecast error %1 % above a moving average</source><translation>Prognosefehler %1 % über dem gleitenden Mittel</translation></message>
-    <message><source>Raft term %1</source><translation>Raft-Term %1</translation></message>
-    <message><source>Raft leader: member %1, term %2</source><translation>Raft-Leader: Mitglied %1, Term %2</translation></message>
     <message><source>Go to tab</source><translation>Zum Reiter</translation></message>
     <message><source>Freeze view</source><translation>Ansicht einfrieren</translation></message>
     <message><source>Earlier error</source><translation>Früherer Fehler</translation></message>
@@ -1001,7 +1038,6 @@
     <message><source>Add a standby for %1</source><translation>Standby für %1 hinzufügen</translation></message>
     <message><source>Remove the standby of %1</source><translation>Standby von %1 entfernen</translation></message>
     <message><source>Off</source><translation>Aus</translation></message>
-    <message><source>On: keep a live copy on another node</source><translation>An: eine laufende Kopie auf einem anderen Knoten halten</translation></message>
     <message><source>stored in buffer box %1, frame %2 of %3</source><translation>gespeichert in Pufferbox %1, Frame %2 von %3</translation></message>
     <message><source>Key</source><translation>Schlüssel</translation></message>
     <message><source>Key %1</source><translation>Schlüssel %1</translation></message>
@@ -1010,8 +1046,6 @@
     <message><source>Keys</source><translation>Schlüssel</translation></message>
     <message><source>Kill %1</source><translation>%1 hart beenden</translation></message>
     <message><source>Kill %1 (drill)…</source><translation>%1 hart beenden (Übung)…</translation></message>
-    <message><source>Kill node (drill)…</source><translation>Knoten hart beenden (Übung)…</translation></message>
-    <message><source>Kill the selected node (drill)…</source><translation>Gewählten Knoten hart beenden (Übung)…</translation></message>
     <message><source>Kind</source><translation>Art</translation></message>
     <message><source>Language</source><translation>Sprache</translation></message>
     <message><source>System language</source><translation>Systemsprache</translation></message>
@@ -1034,7 +1068,6 @@
     <message><source>Light theme</source><translation>Helle Farben</translation></message>
     <message><source>line %1: %2</source><translation>Zeile %1: %2</translation></message>
     <message><source>Rejected lines</source><translation>Abgewiesene Zeilen</translation></message>
-    <message><source>Connection</source><translation>Verbindung</translation></message>
     <message><source>✕ disconnected</source><translation>✕ getrennt</translation></message>
     <message><source>✕ Disconnected since %1: %2. The last known state is shown and commands are disabled; the console keeps retrying.</source><translation>✕ Verbindung weg seit %1: %2. Gezeigt ist der letzte Stand, Befehle gehen nicht; die Konsole versucht es weiter.</translation></message>
     <message><source>Live</source><translation>Live</translation></message>
@@ -1043,7 +1076,6 @@
     <message><source>current load</source><translation>Last jetzt</translation></message>
     <message><source>Load of %1</source><translation>Last von %1</translation></message>
     <message><source>Load of %1, %</source><translation>Last von %1, %</translation></message>
-    <message><source>Load of %1, % of a node</source><translation>Last von %1, % eines Knotens</translation></message>
     <message><source>Loaded</source><translation>Geladen</translation></message>
     <message><source>Locate key %1</source><translation>Schlüssel %1 suchen</translation></message>
     <message><source>Locate offset %1</source><translation>Offset %1 suchen</translation></message>
@@ -1073,10 +1105,7 @@
     <message><source>Move %1 to %2</source><translation>%1 auf %2 verschieben</translation></message>
     <message><source>move finished</source><translation>Umzug beendet</translation></message>
     <message><source>move started</source><translation>Umzug begonnen</translation></message>
-    <message><source>Move the selected shards to a node; with Shift, add to a draft</source><translation>Gewählte Shards auf einen Knoten verschieben; mit Umschalt Umzüge sammeln</translation></message>
     <message><source>Move to</source><translation>Verschieben auf</translation></message>
-    <message><source>Move to another node…</source><translation>Auf anderen Knoten verschieben…</translation></message>
-    <message><source>Move to node…</source><translation>Auf Knoten verschieben…</translation></message>
     <message><source>moving → %1</source><translation>Umzug → %1</translation></message>
     <message><source>ms</source><translation>ms</translation></message>
     <message><source>Name</source><translation>Name</translation></message>
@@ -1101,7 +1130,6 @@
     <message><source>No samples: this data directory has no history, or its history cannot be read.</source><translation>Keine Messwerte: dieses Datenverzeichnis führt keinen Verlauf, oder er ist nicht lesbar.</translation></message>
     <message><source>No shards yet. Each shard gets a lane here once an engine is connected.</source><translation>Noch keine Shards. Jeder Shard bekommt hier eine Bahn, sobald eine Engine antwortet.</translation></message>
     <message><source>No source yet. The source and the sink appear here once an engine is connected.</source><translation>Noch keine Quelle. Woher Records kommen und wohin Ergebnisse gehen, steht hier, sobald eine Engine antwortet.</translation></message>
-    <message><source>&amp;Node</source><translation>&amp;Knoten</translation></message>
     <message><source>Node</source><translation>Knoten</translation></message>
     <message><source>node %1</source><translation>Knoten %1</translation></message>
     <message><source>node %1 → %2</source><translation>Knoten %1 → %2</translation></message>
@@ -1121,7 +1149,6 @@
     <message><source>Add a note…</source><translation>Notiz hinzufügen…</translation></message>
     <message><source>Changes are disabled: the engine has failed.</source><translation>Keine Änderungen möglich: die Engine ist ausgefallen.</translation></message>
     <message><source>Changes are disabled: no running engine is connected.</source><translation>Keine Änderungen möglich: keine laufende Engine ist verbunden.</translation></message>
-    <message><source>No moves, failures or warnings so far.</source><translation>Bisher kein Umzug, Ausfall oder Warnhinweis.</translation></message>
     <message><source>No entries.</source><translation>Keine Einträge.</translation></message>
     <message><source>nothing lost</source><translation>nichts verloren</translation></message>
     <message><source>now</source><translation>jetzt</translation></message>
@@ -1207,7 +1234,6 @@
     <message><source>Include open windows</source><translation>Mit offenen Fenstern</translation></message>
     <message><source>Trace row</source><translation>Zeile verfolgen</translation></message>
     <message><source>Offsets</source><translation>Offsets</translation></message>
-    <message><source>On nodes</source><translation>Auf Knoten</translation></message>
     <message><source>On the board</source><translation>Auf dem Board</translation></message>
     <message><source>On the heatmap</source><translation>Auf der Heatmap</translation></message>
     <message><source>On the time slider</source><translation>Auf der Zeitleiste</translation></message>
@@ -1238,9 +1264,6 @@
     <message><source>policy</source><translation>Strategie</translation></message>
     <message><source>Predicted</source><translation>Prognose</translation></message>
     <message><source>Predicted load</source><translation>Lastprognose</translation></message>
-    <message><source>predictor: %1</source><translation>Prognose: %1</translation></message>
-    <message><source>Click a node to see its shards, or drop shards on it</source><translation>Ein Klick zeigt die Shards des Knotens; Shards lassen sich darauf ablegen</translation></message>
-    <message><source>%1 UTC  The engine restarted after %2 of downtime.</source><translation>%1 UTC  Die Engine wurde nach %2 Ausfallzeit neu gestartet.</translation></message>
     <message><source>%1 UTC: %2</source><translation>%1 UTC: %2</translation></message>
     <message><source>(p10 %1, p90 %2)</source><translation>(p10 %1, p90 %2)</translation></message>
     <message><source>Alert limit</source><translation>Alarmgrenze</translation></message>
@@ -1260,7 +1283,6 @@
     <message><source>Latency of the job</source><translation>Latenz des Jobs</translation></message>
     <message><source>Length: %1</source><translation>Dauer: %1</translation></message>
     <message><source>Load forecast</source><translation>Lastprognose</translation></message>
-    <message><source>Load of the job, % of a node</source><translation>Last des Jobs, % eines Knotens</translation></message>
     <message><source>Load of the shard, newest first</source><translation>Last des Shards, neueste zuerst</translation></message>
     <message><source>Loading history…</source><translation>Verlauf wird geladen…</translation></message>
     <message><source>No contact for %1</source><translation>Kein Kontakt für %1</translation></message>
@@ -1289,8 +1311,6 @@
     <message><source>Job load and capacity, with declared events only</source><translation>Last und Kapazität, nur mit angekündigten Ereignissen</translation></message>
     <message><source>not forecast</source><translation>nicht vorhergesagt</translation></message>
     <message><source>Load peak from %1</source><translation>Lastspitze ab %1</translation></message>
-    <message><source>Load is forecast to rise to %1 within %2.</source><translation>Die Last steigt laut Prognose binnen %2 auf %1.</translation></message>
-    <message><source>Load is forecast to fall to %1 within %2.</source><translation>Die Last fällt laut Prognose binnen %2 auf %1.</translation></message>
     <message><source>Load is forecast to stay near %1 for the next %2.</source><translation>Die Last bleibt laut Prognose für %2 bei etwa %1.</translation></message>
     <message><source>The 24-hour forecast needs 3 h of load history and starts in %1.</source><translation>Die 24-Stunden-Prognose braucht 3 h Lastverlauf und beginnt in %1.</translation></message>
     <message><source>There is no 24-hour forecast: the predictor is starting or turned off.</source><translation>Keine 24-Stunden-Prognose: Der Prädiktor startet oder ist aus.</translation></message>
@@ -1350,9 +1370,7 @@
     <message><source>Nothing yet: autoscaling is off (see Cluster, Machines).</source><translation>Noch nichts: Die Autoskalierung ist aus (siehe Cluster, Maschinen).</translation></message>
     <message><source>Node-hours saved</source><translation>Gesparte Knotenstunden</translation></message>
     <message><source>Node-hours</source><translation>Knotenstunden</translation></message>
-    <message><source>No records have arrived since the first forecast.</source><translation>Seit der ersten Prognose sind keine Records eingetroffen.</translation></message>
     <message><source>No node was ordered.</source><translation>Es wurde kein Knoten bestellt.</translation></message>
-    <message><source>Load in nodes</source><translation>Last in Knoten</translation></message>
     <message><source>Late records (waited over %1)</source><translation>Verspätete Records (über %1 gewartet)</translation></message>
     <message><source>Input is forecast to peak at %1 around %2.</source><translation>Erwartet wird eine Spitze von %1 gegen %2.</translation></message>
     <message><source>Input is forecast at %1 for the next %2.</source><translation>Erwartet werden %1 für die nächsten %2.</translation></message>
@@ -1435,7 +1453,6 @@
     <message><source>In a replay of %1, the forecast needed %2 fewer node-hours than reactive scaling.</source><translation>In einer Simulation über %1 brauchte die Prognose %2 weniger Knotenstunden als reaktive Skalierung.</translation></message>
     <message><source>In a replay of %1, the forecast needed %2 more node-hours than reactive scaling.</source><translation>In einer Simulation über %1 brauchte die Prognose %2 mehr Knotenstunden als reaktive Skalierung.</translation></message>
     <message><source>The lead time runs from ordering a node to its first live shard.</source><translation>Der Vorlauf reicht von der Anforderung eines Knotens bis zu seinem ersten laufenden Shard.</translation></message>
-    <message><source>3-second forecast</source><translation>3-Sekunden-Prognose</translation></message>
     <message><source>No forecast has been scored yet.</source><translation>Noch keine Prognose bewertet.</translation></message>
     <message><source>Forecast error is %1 below a moving average.</source><translation>Der Prognosefehler liegt %1 unter dem eines gleitenden Mittels.</translation></message>
     <message><source>Forecast error is %1 above a moving average.</source><translation>Der Prognosefehler liegt %1 über dem eines gleitenden Mittels.</translation></message>
@@ -1464,7 +1481,6 @@
     <message><source>Node failure</source><translation>Knotenausfall</translation></message>
     <message><source>Capacity: %1, above the scale</source><translation>Kapazität: %1, oberhalb der Skala</translation></message>
     <message><source>1 node</source><translation>1 Knoten</translation></message>
-    <message><source>Load, in % of a node</source><translation>Last in % eines Knotens</translation></message>
     <message><source>Selected time</source><translation>Gewählte Zeit</translation></message>
     <message><source>Lead time %1</source><translation>Vorlauf %1</translation></message>
     <message><source>propose</source><translation>vorschlagen</translation></message>
@@ -1532,12 +1548,10 @@
     <message><source>Set the interval…</source><translation>Intervall setzen…</translation></message>
     <message><source>Restore…</source><translation>Zurücksetzen…</translation></message>
     <message><source>Severity</source><translation>Schwere</translation></message>
-    <message><source>&amp;Shard</source><translation>&amp;Shard</translation></message>
     <message><source>Shard</source><translation>Shard</translation></message>
     <message><source>shard %1</source><translation>Shard %1</translation></message>
     <message><source>shard %1: %2</source><translation>Shard %1: %2</translation></message>
     <message><source>shard %1: %2, epoch %3</source><translation>Shard %1: %2, Epoche %3</translation></message>
-    <message><source>Shard or node shown</source><translation>Gezeigter Shard oder Knoten</translation></message>
     <message><source>Shards</source><translation>Shards</translation></message>
     <message><source>Shards with hits</source><translation>Shards mit Treffern</translation></message>
     <message><source>Share</source><translation>Anteil</translation></message>
@@ -1574,9 +1588,7 @@
     <message><source>standby</source><translation>Standby</translation></message>
     <message><source>Use the default standby setting for %1</source><translation>Standby-Voreinstellung für %1 verwenden</translation></message>
     <message><source>Start</source><translation>Starten</translation></message>
-    <message><source>Start the demo</source><translation>Demo starten</translation></message>
     <message><source>◌ starting</source><translation>◌ startet</translation></message>
-    <message><source>Stage a move in a draft plan…</source><translation>Umzug in einem Planentwurf vormerken…</translation></message>
     <message><source>State</source><translation>Status</translation></message>
     <message><source>■ stopped</source><translation>■ gestoppt</translation></message>
     <message><source>◑ stopping</source><translation>◑ stoppt</translation></message>
@@ -1602,17 +1614,10 @@
     <message><source>Accept proposal</source><translation>Vorschlag annehmen</translation></message>
     <message><source>Revert</source><translation>Zurücksetzen</translation></message>
     <message><source>Apply settings</source><translation>Einstellungen anwenden</translation></message>
-    <message><source>Live nodes</source><translation>Aktive Knoten</translation></message>
-    <message><source>Starting nodes</source><translation>Startende Knoten</translation></message>
-    <message><source>Draining nodes</source><translation>Auslaufende Knoten</translation></message>
-    <message><source>Wanted nodes</source><translation>Gewünschte Knoten</translation></message>
     <message><source>The clock runs %1 times faster: a node starts in %2 of real time.</source><translation>Die Uhr läuft %1-mal schneller: Ein Knoten startet in %2 Echtzeit.</translation></message>
-    <message><source>Time to start a node</source><translation>Startdauer eines Knotens</translation></message>
     <message><source>Propose only</source><translation>Nur vorschlagen</translation></message>
     <message><source>Automatic</source><translation>Automatisch</translation></message>
     <message><source>Mode</source><translation>Modus</translation></message>
-    <message><source>Minimum nodes</source><translation>Knoten mindestens</translation></message>
-    <message><source>Maximum nodes</source><translation>Knoten höchstens</translation></message>
     <message><source>A record is late after</source><translation>Record verspätet nach</translation></message>
     <message><source>Late records allowed</source><translation>Erlaubt verspätet</translation></message>
     <message><source>The minimum must not exceed the maximum.</source><translation>Das Minimum darf das Maximum nicht überschreiten.</translation></message>
@@ -1772,7 +1777,6 @@
     <message><source>Alert thresholds…</source><translation>Alarmgrenzen…</translation></message>
     <message><source>Record locations</source><translation>Fundorte der Records</translation></message>
     <message><source>Shows the buffer box, segment and checkpoints that contain the record</source><translation>In welcher Box, welchem Segment und welchen Checkpoints er ist</translation></message>
-    <message><source>Load predictor</source><translation>Prognoseverfahren</translation></message>
     <message><source>Explanation of %1</source><translation>Erklärung zu %1</translation></message>
     <message><source>Explanation of %1 at %2</source><translation>Erklärung zu %1 um %2</translation></message>
     <message><source>Explain %1</source><translation>%1 erklären</translation></message>
@@ -1810,8 +1814,6 @@
     <message><source>If it failed now, its last shard would recover in %1, replaying %2 records.</source><translation>Fiele er jetzt aus, wäre sein letzter Shard nach %1 wiederhergestellt, mit Replay von %2 Records.</translation></message>
     <message><source>The node is cordoned.</source><translation>Der Knoten ist gesperrt.</translation></message>
     <message><source>Stored in %1 at %2</source><translation>Gespeichert in %1 bei %2</translation></message>
-    <message><source>Drain the selected node…</source><translation>Gewählten Knoten leeren…</translation></message>
-    <message><source>Cordon or uncordon the selected node</source><translation>Gewählten Knoten sperren oder freigeben</translation></message>
     <message><source>Verifying files, checksums and links: %1 % of the bytes</source><translation>Dateien, Prüfsummen und Verweise werden geprüft: %1 % der Bytes</translation></message>
     <message><source>The stored data is damaged: %1</source><translation>Die gespeicherten Daten sind beschädigt: %1</translation></message>
     <message><source>Stop and close</source><translation>Beenden und schließen</translation></message>
@@ -2236,7 +2238,6 @@
     <message><source>In memory</source><translation>Im Speicher</translation></message>
     <message><source>Spilled</source><translation>Ausgelagert</translation></message>
     <message><source>This node is the partition's operator thread. Choose All partitions to manage the machines.</source><translation>Dieser Knoten ist der Operator-Thread der Partition. Die Maschinen lassen sich unter „Alle Partitionen“ verwalten.</translation></message>
-    <message><source>Latency and lag are those of the slowest partition</source><translation>Latenz und Rückstand gelten für die langsamste Partition</translation></message>
     <message><source>%1 partitions on %2 machines; %3</source><translation>%1 Partitionen auf %2 Maschinen; %3</translation></message>
     <message><source>load %1</source><translation>Last %1</translation></message>
     <message><source>state %1</source><translation>Zustand %1</translation></message>
@@ -2351,7 +2352,7 @@
     <message><source>%1 was restarted (%2), 1 shard is being restored</source><translation>%1 wurde neu gestartet (%2), 1 Shard wird geladen</translation></message>
     <message><source>%1 was restarted (%2), and has no shards to restore</source><translation>%1 wurde neu gestartet (%2) und hat keinen Shard zu laden</translation></message>
     <message><source>%1 was restarted: %2</source><translation>%1 wurde neu gestartet: %2</translation></message>
-    <message><source>recent restores took %1 before any replay; the target is %2: check the checkpoint storage, raise the target, or add standbys (not with --partitions)</source><translation>die letzten Wiederherstellungen brauchten schon ohne Nachspielen %1; das Ziel ist %2: den Checkpoint-Speicher prüfen, das Ziel anheben oder Standbys hinzufügen (nicht mit --partitions)</translation></message>
+    <message><source>recent restores took %1 before any replay; the target is %2: check the checkpoint storage, or raise the target</source><translation>die letzten Wiederherstellungen brauchten schon ohne Nachspielen %1; das Ziel ist %2: den Checkpoint-Speicher prüfen oder das Ziel anheben</translation></message>
     <message><source>%1 would take %2 to recover if %3 failed now; the target is %4: its backlog is %5: move or split shards, add nodes, or add a standby</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 jetzt aus; das Ziel ist %4: sein Rückstand beträgt %5: Shards verschieben oder teilen, Knoten oder einen Standby hinzufügen</translation></message>
     <message><source>%1 would take %2 to recover if %3 failed; the target is %4</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 aus; das Ziel ist %4</translation></message>
     <message><source>%1 would recover in %2, %3 was forecast</source><translation>%1 wäre in %2 wiederhergestellt, Prognose %3</translation></message>

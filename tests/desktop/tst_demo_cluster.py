@@ -23,13 +23,27 @@ class DemoCluster(ProgramTest):
             return status and condition(status)
         self.wait_for(met)
 
-    def test_the_demo_starts_machines_and_leaves_nothing_when_the_console_quits(self):
+    def open_console(self, scenario):
         homes = dict.fromkeys(("HOME", "TMPDIR", "XDG_CONFIG_HOME", "XDG_DATA_HOME"), self.folder)
         console = subprocess.Popen(
-            [PROGRAM.with_name("foreshard-console"), "--scenario", "daily-peak-cluster"],
+            [PROGRAM.with_name("foreshard-console"), "--scenario", scenario],
             env=os.environ | homes | {"QT_QPA_PLATFORM": "offscreen"})
         self.addCleanup(console.wait)
         self.addCleanup(console.kill)
+        return console
+
+    def test_the_sample_runs_on_partitions_and_its_machines_stop_with_a_killed_console(self):
+        console = self.open_console("sample-cluster")
+        socket = self.wait_for(lambda: next(self.folder.glob("*/cluster/m0/ctl.sock"), None))
+        self.endpoint = f"ipc://{socket}"
+        self.until(lambda status: status["records_applied"] > 0 and len(status["partitions"]) == 3)
+
+        console.kill()
+
+        self.wait_for(lambda: not self.processes())
+
+    def test_the_demo_starts_machines_and_leaves_nothing_when_the_console_quits(self):
+        console = self.open_console("daily-peak-cluster")
         socket = self.wait_for(lambda: next(self.folder.glob("foreshard-*/m0/ctl.sock"), None))
         self.endpoint = f"ipc://{socket}"
 

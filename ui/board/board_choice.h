@@ -28,6 +28,7 @@ struct BoardChoice {
     QStringList words;     // all of them are in what is said of a shard
     std::optional<std::uint32_t> stage = {};  // nothing: all
     std::uint32_t partition = kNoPartition;   // that of the partition filter
+    std::vector<ShardId> kept = {};           // whose stages are never folded; ascending
     friend bool operator==(const BoardChoice&, const BoardChoice&) = default;
 };
 

@@ -96,6 +96,9 @@ void BoardInput::press(const QMouseEvent& event)
         select(*shard, event.modifiers());
     else if (!isChosen(*shard))
         selected_ = {*shard};
+    if (const auto fold = board_.places().folds.find(*shard);
+        clickSelects_ && fold != board_.places().folds.end())
+        selected_ = {fold->second.begin(), fold->second.end()};
     if (!bridge_.takesCommands() || !isChosen(*shard)) return focusCard(*shard);
     // The selection is shared on release: it opens the inspector, which would move the columns
     // under the pointer.
@@ -131,7 +134,8 @@ void BoardInput::release(const QMouseEvent& event)
             followSelection();  // as before the press
             select(*pressed, event.modifiers() & Qt::ShiftModifier);
         }
-        focusCard(*pressed);
+        // A selection would open the inspector, which reflows the board after the drop.
+        if (!wish || bridge_.selectedShard()) focusCard(*pressed);
     }
     finishGesture(wish, event.modifiers().testFlag(Qt::ShiftModifier));
 }

@@ -335,7 +335,7 @@ void GhostCardItem::paint(QPainter* painter, const QStyleOptionGraphicsItem*, QW
     painter->setBrush(withAlpha(t.accent, 0.12F));
     painter->drawRoundedRect(boundingRect().adjusted(0.5, 0.5, -0.5, -0.5), space::kRadius,
                              space::kRadius);
-    QString title = tr("Staged: %1");
+    QString title = tr("Draft: %1");
     if (transfer_.kind == PlanStepKind::kSplit) title = tr("Split of %1");
     if (transfer_.kind == PlanStepKind::kMerge) title = tr("Merge of %1");
     const QString name = transfer_.partition == kNoPartition

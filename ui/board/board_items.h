@@ -33,6 +33,7 @@ struct BoardStyle {
     bool forecast = false;   // that moment is in the future
     std::uint32_t tick = 0;  // counts the snapshots shown
     QStringList stages;      // names by number
+    double totalLoad = 0;    // of all shards
     std::shared_ptr<const ClusterSnapshot> cluster = std::make_shared<ClusterSnapshot>();
 
     explicit BoardStyle(const Theme& shared, const SnapshotHistory& past)

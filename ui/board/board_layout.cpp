@@ -95,14 +95,46 @@ Grid fittingGrid(const Cards& cards, std::size_t columns, QSizeF available, Boar
     return grid;
 }
 
-}  // namespace
-
-BoardLayout BoardLayout::of(const ClusterSnapshot& snapshot, QSizeF available,
-                            const BoardChoice& choice, const std::map<ShardId, std::size_t>& ranks,
-                            const BoardExtras& extras)
+// No shard has a notable share of the load, needs attention, or is in the user's hands.
+bool isUniform(const std::vector<const ShardSnapshot*>& shards, double totalLoad,
+               const BoardChoice& choice)
 {
+    constexpr double kNotableShare = 0.1;
+    return shards.size() > 1 && std::ranges::all_of(shards, [&](const ShardSnapshot* shard) {
+               return shard->actual <= kNotableShare * totalLoad && shard->promiseKept
+                      && shard->state == ShardState::kLive && !isPinned(*shard)
+                      && !std::ranges::binary_search(choice.kept, shard->id);
+           });
+}
+
+// Leaves the first shard of each uniform stage in `cards`.
+std::map<ShardId, std::vector<ShardId>> foldStages(const ClusterSnapshot& snapshot,
+                                                   const BoardChoice& choice, Cards& cards)
+{
+    double totalLoad = 0;
+    for (const ShardSnapshot& shard : snapshot.shards)
+        totalLoad += shard.actual;
+    std::map<ShardId, std::vector<ShardId>> folds;
+    for (auto& [node, shown] : cards) {
+        std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<const ShardSnapshot*>> groups;
+        for (const ShardSnapshot* shard : shown)
+            groups[{partitionOfShard(shard->id), shard->stage}].push_back(shard);
+        for (const auto& [key, shards] : groups) {
+            if (!isUniform(shards, totalLoad, choice)) continue;
+            for (const ShardSnapshot* shard : shards) {
+                folds[shards.front()->id].push_back(shard->id);
+                if (shard != shards.front()) std::erase(shown, shard);
+            }
+        }
+    }
+    return folds;
+}
+
+BoardLayout layoutOfCards(const ClusterSnapshot& snapshot, Cards cards, QSizeF available,
+                          const BoardChoice& choice, const BoardExtras& extras, bool isFolded)
+{
+    constexpr double kHeaderHeight = BoardLayout::kHeaderHeight;
     BoardLayout layout;
-    Cards cards = cardsOf(snapshot, choice, ranks);
     const QSizeF fit(available.width(),
                      extras.fitHeight > 0 ? extras.fitHeight : available.height());
     Grid grid = fittingGrid(cards, snapshot.nodes.size(), fit, choice.density);
@@ -112,7 +144,8 @@ BoardLayout BoardLayout::of(const ClusterSnapshot& snapshot, QSizeF available,
         grid.pad = kPad;
         frames.emplace(snapshot, std::exchange(cards, {}), choice,
                        QSizeF(grid.columnWidth - 2 * kPad,
-                              fit.height() - kTop - kBottom - kHeaderHeight - kPad));
+                              fit.height() - kTop - kBottom - kHeaderHeight - kPad),
+                       isFolded);
     }
     layout.rows = frames ? frames->usesRows() : grid.cardHeight <= space::kRowHeight;
     double x = kMargin;
@@ -144,6 +177,25 @@ BoardLayout BoardLayout::of(const ClusterSnapshot& snapshot, QSizeF available,
     for (auto& [id, rect] : layout.columns)
         rect.setHeight(height - kTop - kBottom);
     layout.size = QSizeF(std::max(x - kGap + kMargin, available.width()), height);
+    return layout;
+}
+
+}  // namespace
+
+BoardLayout BoardLayout::of(const ClusterSnapshot& snapshot, QSizeF available,
+                            const BoardChoice& choice, const std::map<ShardId, std::size_t>& ranks,
+                            const BoardExtras& extras)
+{
+    Cards cards = cardsOf(snapshot, choice, ranks);
+    BoardLayout layout = layoutOfCards(snapshot, cards, available, choice, extras, false);
+    const bool mayFold = !snapshot.stages.empty() && choice.density == BoardDensity::kFit
+                         && !choice.stage && choice.words.isEmpty();
+    const double room = std::max(available.height(), extras.fitHeight);
+    if (!mayFold || (!layout.rows && layout.size.height() <= room)) return layout;
+    auto folds = foldStages(snapshot, choice, cards);
+    if (folds.empty()) return layout;
+    layout = layoutOfCards(snapshot, std::move(cards), available, choice, extras, true);
+    layout.folds = std::move(folds);
     return layout;
 }
 

@@ -41,6 +41,8 @@ struct BoardLayout {
     std::map<ShardId, QRectF> cards;
     std::map<std::size_t, QRectF> ghosts;  // by index in BoardExtras; above the cards
     std::map<FrameKey, FramePlace> frames;
+    // A card that stands for all shards of a stage in its frame or column, with those shards.
+    std::map<ShardId, std::vector<ShardId>> folds;
     QSizeF size;
     bool rows = false;  // cards are rows of one line
     friend bool operator==(const BoardLayout&, const BoardLayout&) = default;
@@ -55,6 +57,7 @@ struct BoardLayout {
     ShardId neighbour(ShardId from, int dx, int dy) const;
 
     // What is left out by the choice has no card. `ranks`: see ranksOf(); empty: by id.
+    // If the cards of a SQL job do not fit, its uniform stages are folded.
     static BoardLayout of(const ClusterSnapshot& snapshot, QSizeF available,
                           const BoardChoice& choice = {},
                           const std::map<ShardId, std::size_t>& ranks = {},

@@ -95,7 +95,7 @@ QMenu* makeStandbyMenu(EngineBridge& bridge, const std::vector<ShardId>& shards,
             sendTogether(bridge, commands);
         });
     };
-    add(QObject::tr("On: keep a live copy on another node"), StandbyWish::kOn);
+    add(QObject::tr("On: keep a live copy elsewhere"), StandbyWish::kOn);
     add(QObject::tr("Off"), StandbyWish::kOff);
     add(QObject::tr("Engine default"), StandbyWish::kAuto);
     return menu;

@@ -303,20 +303,19 @@ void BoardView::buildActions()
         bar_->focusFilter();
     });
     if (bridge_.readOnly()) return;
-    actions_.move = make(QStringLiteral("boardMove"), tr("Move to node\u2026"), Qt::Key_M);
+    actions_.move = make(QStringLiteral("boardMove"), tr("Move\u2026"), Qt::Key_M);
     connect(actions_.move, &QAction::triggered, this, [this] {
         setTable(false);
         board_->beginMove();
     });
-    actions_.stage =
-        make(QStringLiteral("boardStage"), tr("Stage a move in a draft plan\u2026"), Qt::Key_D);
+    actions_.stage = make(QStringLiteral("boardStage"), tr("Draft a move\u2026"), Qt::Key_D);
     connect(actions_.stage, &QAction::triggered, this, [this] {
         const auto partition = bridge_.selectedPartition();
         if (const SnapshotPtr now = bridge_.snapshot())
             popUpWithHeading(partition
                                  ? makePartitionMoveMenu(bridge_, *draft_, *partition, true, this)
                                  : makeDraftMenu(*now, *draft_, chosen(), this),
-                             tr("Stage a move to"), mapToGlobal(rect().center()));
+                             tr("Draft a move to"), mapToGlobal(rect().center()));
     });
     actions_.interval = make(QStringLiteral("boardInterval"), tr("Set interval\u2026"), Qt::Key_I);
     connect(actions_.interval, &QAction::triggered, this,
@@ -329,7 +328,7 @@ void BoardView::buildActions()
     actions_.merge = make(QStringLiteral("boardMerge"), tr("Merge the selected shards"), Qt::Key_J);
     connect(actions_.merge, &QAction::triggered, this, &BoardView::mergeChosen);
     actions_.balance =
-        make(QStringLiteral("boardBalance"), tr("Balance the nodes\u2026"), Qt::Key_B);
+        make(QStringLiteral("boardBalance"), tr("Balance the load\u2026"), Qt::Key_B);
     connect(actions_.balance, &QAction::triggered, this,
             [this] { draftBalance(bridge_, *draft_); });
     actions_.undo = make(QStringLiteral("boardUndo"), tr("Undo the plan"), QKeySequence::Undo);
@@ -498,13 +497,13 @@ void BoardView::showPreview(const QString& text, bool possible)
         line = bridge_.rewound() ? tr("Showing the past: changes are disabled.   Arrows: select")
                                  : tr("Changes are disabled: no running engine is connected.");
     } else if (bridge_.showsFuture()) {
-        line = tr("Drag a card to stage a move; nothing changes until you apply it.");
+        line = tr("Drag a card to draft a move; nothing changes until you apply it.");
     } else if (isWholeCluster(bridge_.newest().get())) {
         line = tr("Drag a shard or a partition to a machine.   P: select partition   M: move   "
                   "D: draft   S: split   I: interval");
     } else {
         line =
-            tr("Drag a card to a node, or press M.   D: draft   S: split   J: merge   "
+            tr("Drag a card to a column, or press M.   D: draft   S: split   J: merge   "
                "B: balance   I: interval   C: checkpoint   T: table");
     }
     hint_->setText(line);

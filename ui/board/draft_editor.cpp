@@ -40,7 +40,7 @@ QString standbyWishText(StandbyWish wish)
 {
     switch (wish) {
         case StandbyWish::kOn:
-            return QObject::tr("On: keep a live copy on another node");
+            return QObject::tr("On: keep a live copy elsewhere");
         case StandbyWish::kOff:
             return QObject::tr("Off");
         case StandbyWish::kAuto:
@@ -181,7 +181,7 @@ void DraftEditor::addIsolation(const IsolateCommand& isolate)
     });
     const QString first =
         isolate.to == kAnyNode ? tr("automatic") : nodeName(*bridge_.newest(), isolate.to);
-    addMenuButton(tr("First node: %1").arg(first), [this, isolate](QMenu& menu) {
+    addMenuButton(tr("Start on: %1").arg(first), [this, isolate](QMenu& menu) {
         const auto on = [&](NodeId node) {
             return IsolateCommand{isolate.key, node, isolate.over, isolate.stage};
         };

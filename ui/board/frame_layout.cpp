@@ -15,9 +15,10 @@ constexpr double kCompactWidthMin = 132;
 }  // namespace
 
 FrameLayout::FrameLayout(const ClusterSnapshot& snapshot, const Cards& cards,
-                         const BoardChoice& choice, QSizeF room)
+                         const BoardChoice& choice, QSizeF room, bool isFolded)
     : width_(room.width()),
-      byStage_(!snapshot.stages.empty() && !choice.highestFirst && !choice.byClass)
+      byStage_(!snapshot.stages.empty() && !choice.highestFirst && !choice.byClass),
+      isFolded_(isFolded)
 {
     std::map<std::uint32_t, NodeId> owners;
     for (const PartitionSnapshot& row : snapshot.partitions) {
@@ -43,7 +44,8 @@ FrameLayout::FrameLayout(const ClusterSnapshot& snapshot, const Cards& cards,
         cardHeight_ = height;
         if (tallestColumn() <= room.height()) return;
     }
-    if (choice.density == BoardDensity::kFit && withRows * 1.2 < tallestColumn())
+    // Rows have no interval, so a folded board scrolls instead.
+    if (choice.density == BoardDensity::kFit && !isFolded && withRows * 1.2 < tallestColumn())
         cardHeight_ = space::kRowHeight;
 }
 
@@ -86,7 +88,7 @@ double FrameLayout::placeCards(const std::vector<const ShardSnapshot*>& shards, 
     int cell = 0;
     for (std::size_t i = 0; i < shards.size(); ++i) {
         const bool endsStage = i + 1 == shards.size() || shards[i + 1]->stage != shards[i]->stage;
-        const int span = byStage_ && endsStage && across > 1 && cell % 2 == 0 ? 2 : 1;
+        const int span = byStage_ && !isFolded_ && endsStage && across > 1 && cell % 2 == 0 ? 2 : 1;
         const int row = cell / across;
         const QRectF card(at.x() + pitch * (cell % across), at.y() + (cardHeight_ + gap) * row,
                           pitch * span - gap, cardHeight_);

@@ -11,7 +11,7 @@ public:
 
     // Chooses the largest cards with which the frames of each column fit into `room`.
     FrameLayout(const ClusterSnapshot& snapshot, const Cards& cards, const BoardChoice& choice,
-                QSizeF room);
+                QSizeF room, bool isFolded);
 
     bool usesRows() const;
     // Returns the bottom of the node's last frame. Without a `layout`, it only measures.
@@ -29,6 +29,7 @@ private:
     std::map<NodeId, Frames> columns_;
     double width_;
     bool byStage_;
+    bool isFolded_;
     double cardHeight_ = 0;
 };
 

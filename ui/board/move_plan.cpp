@@ -27,7 +27,7 @@ MovePlan withEffect(MovePlan plan, const ClusterSnapshot& snapshot,
     if (target == nullptr) {
         plan.obstacle = tr("%1 does not exist").arg(plan.target);
     } else if (target->state == NodeState::kDead) {
-        plan.obstacle = tr("%1 is down: choose another node").arg(plan.target);
+        plan.obstacle = tr("%1 is down: choose another column").arg(plan.target);
     } else if (target->state == NodeState::kStarting) {
         plan.obstacle = tr("%1 is not running yet").arg(plan.target);
     } else if (plan.shards.empty() && plan.partitions.empty()) {

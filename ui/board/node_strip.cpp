@@ -19,8 +19,8 @@ constexpr double kNamed = 64;  // a narrower tile has only its number
 
 NodeStrip::NodeStrip(const Theme& theme, QWidget* parent) : QWidget(parent), theme_(theme)
 {
-    setAccessibleName(tr("All nodes"));
-    setToolTip(tr("Click a node to see its shards, or drop shards on it"));
+    setAccessibleName(tr("All columns"));
+    setToolTip(tr("Click a name to see its shards, or drop shards on it"));
     connect(&theme_, &Theme::changed, this, qOverload<>(&QWidget::update));
 }
 

@@ -61,7 +61,7 @@ void draftBalance(EngineBridge& bridge, PlanDraft& draft)
     else
         draft.propose(RebalanceCommand{}, isWholeCluster(bridge.newest().get())
                                               ? QObject::tr("balance the machines")
-                                              : QObject::tr("balance the nodes"));
+                                              : QObject::tr("balance the load"));
 }
 
 QWidget* makeBalanceControls(EngineBridge& bridge, PlanDraft& draft, QWidget* parent)

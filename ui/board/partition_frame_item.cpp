@@ -48,7 +48,7 @@ QString PartitionFrameItem::stateText() const
                    ? QObject::tr("arriving")
                    : QObject::tr("guest shards");
     if (look_.drafted)
-        return QObject::tr("staged \u2192 %1").arg(nodeName(*style_.cluster, *look_.drafted));
+        return QObject::tr("draft \u2192 %1").arg(nodeName(*style_.cluster, *look_.drafted));
     return partitionStateText(partition_);
 }
 

@@ -78,6 +78,9 @@ ShardBoard::ShardBoard(EngineBridge& bridge, const Theme& theme, QWidget* parent
         requests_.answered(reply);
         if (!reply.ok) refreshLooks();
     });
+    connect(&bridge, &EngineBridge::selectionChanged, this, [this] {
+        if (!places().folds.empty()) layOut(false);
+    });
     connect(&input_, &BoardInput::dropped, this, &ShardBoard::drop);
     connect(&input_, &BoardInput::changed, this, [this] {
         if (layoutOwed_ && !gestureUnderWay()) showSnapshot();
@@ -92,6 +95,14 @@ std::vector<ShardId> ShardBoard::shownShards() const
     for (const auto& [id, rect] : places().cards)
         shards.push_back(id);
     return shards;
+}
+
+std::size_t ShardBoard::cardsShown() const
+{
+    std::size_t count = places().cards.size();
+    for (const auto& [first, shards] : places().folds)
+        count += shards.size() - 1;
+    return count;
 }
 
 std::vector<NodeId> ShardBoard::shownNodes() const
@@ -171,6 +182,7 @@ void ShardBoard::choose(const BoardChoice& choice)
 void ShardBoard::showSnapshot()
 {
     constexpr WallMillis kRescaleMs = 1000;
+    constexpr WallMillis kRefoldMs = 3000;
     const SnapshotPtr snapshot = bridge_.snapshot();
     if (!snapshot || !isVisible()) return;
     // Cards skip pictures, and no other one follows that of a past moment.
@@ -179,7 +191,13 @@ void ShardBoard::showSnapshot()
     style_.forecast = bridge_.showsFuture();
     style_.until = snapshot->wallMs;
     style_.stages = stageNamesOf(*snapshot);
-    const bool keepsLayout = !layoutOwed_ && !choice_.byClass && choice_.words.isEmpty()
+    style_.totalLoad = 0;
+    for (const ShardSnapshot& shard : snapshot->shards)
+        style_.totalLoad += shard.actual;
+    // Folds follow the load slowly, and never under the pointer.
+    const bool refolds = !snapshot->stages.empty() && !underMouse()
+                         && snapshot->wallMs / kRefoldMs != style_.cluster->wallMs / kRefoldMs;
+    const bool keepsLayout = !layoutOwed_ && !refolds && !choice_.byClass && choice_.words.isEmpty()
                              && choice_.partition == bridge_.partitionFilter()
                              && hasSamePlaces(*style_.cluster, *snapshot);
     style_.cluster = snapshot;
@@ -205,8 +223,12 @@ void ShardBoard::layOut(bool animated)
     if (layoutOwed_) return;
     choice_.partition = bridge_.partitionFilter();
     BoardExtras extras{.ghosts = {}, .fitHeight = static_cast<double>(fitHeight_)};
-    for (const LoadTransfer& transfer : draft_.transfers)
+    choice_.kept = bridge_.selectedShards();
+    for (const LoadTransfer& transfer : draft_.transfers) {
         extras.ghosts.push_back(transfer.to);
+        choice_.kept.push_back(transfer.shard);
+    }
+    std::ranges::sort(choice_.kept);
     // Uses the largest viewport, not the present one: otherwise one scroll bar would take room and
     // so bring the other one.
     const QSizeF room(maximumViewportSize());
@@ -218,6 +240,7 @@ void ShardBoard::layOut(bool animated)
         fit = BoardLayout::of(*bridge_.snapshot(), room - bars, choice_, ranks_, extras);
     const int most = style()->styleHint(QStyle::SH_Widget_Animation_Duration, nullptr, this);
     scene_.arrange(std::move(fit), animated ? std::min(kMotionMs, most) : 0);
+    refreshLooks();
     showStrip();
 }
 
@@ -276,7 +299,8 @@ void ShardBoard::refreshLooks()
             .lifted = gestureUnderWay() && isCarried(id),
             .drafted = leaving.contains(id) ? std::optional(leaving[id]) : std::nullopt,
             .requested = requests_.requestedTarget(id),
-            .moving = requests_.movingTarget(id)};
+            .moving = requests_.movingTarget(id),
+            .folded = places().folds.contains(id) ? places().folds.at(id) : std::vector<ShardId>()};
     };
     scene_.showLooks(lookOf, bridge_.selectedNode());
     scene_.showFrameLooks(carried ? carried : bridge_.selectedPartition(), staged_.partitions);
@@ -316,7 +340,7 @@ void ShardBoard::refreshPreview()
     const QRectF room = mapToScene(viewport()->rect()).boundingRect();
     label.setPos(std::max(room.left(), std::min(at.x(), room.right() - size.width())),
                  std::max(room.top(), std::min(at.y(), room.bottom() - size.height())));
-    Q_EMIT previewChanged(plan ? movePlanText(*plan) : tr("%1: drop on a node to move").arg(text),
+    Q_EMIT previewChanged(plan ? movePlanText(*plan) : tr("%1: drop on a column to move").arg(text),
                           harmless);
 }
 

@@ -54,7 +54,8 @@ public:
     // The end of all sparklines, in words.
     QString scaleText() const { return metricText(style_.metric, style_.scaleEnd); }
     NodeStrip& strip() const { return *strip_; }
-    std::size_t cardsShown() const { return places().cards.size(); }
+    // Counts each shard of a folded card.
+    std::size_t cardsShown() const;
 
 public Q_SLOTS:
     // Keyboard move of the chosen shards; nothing happens without any or in read-only mode.

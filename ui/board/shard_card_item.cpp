@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 
 namespace foreshard::ui {
 namespace {
@@ -81,18 +82,40 @@ QString ShardCardItem::problemText() const
 {
     if (!style_.live()) return {};
     if (shard_.state == ShardState::kUnowned) return shardStateText(shard_.state);
-    if (shard_.predicted > kOneNode) return QObject::tr("exceeds one node");
+    if (shard_.predicted > kOneNode) return QObject::tr("needs a split");
     return shard_.promiseKept || style_.forecast ? QString() : QObject::tr("slow recovery");
+}
+
+double ShardCardItem::shareOfLoad() const
+{
+    double load = look_.folded.empty() ? shard_.actual : 0;
+    for (const ShardId id : look_.folded)
+        if (const ShardSnapshot* shard = itemWithId(style_.cluster->shards, id))
+            load += shard->actual;
+    return style_.totalLoad > 0 ? std::min(1.0, load / style_.totalLoad) : 0;
+}
+
+// A large share matters only while records queue up.
+bool ShardCardItem::isHot() const
+{
+    constexpr double kHotShare = 0.4;
+    constexpr std::int64_t kQueuedMs = 1000;
+    return style_.live() && !style_.forecast && !style_.stages.isEmpty() && look_.folded.empty()
+           && style_.cluster->flow.inputLagMs >= kQueuedMs && shareOfLoad() >= kHotShare;
+}
+
+QString ShardCardItem::numberText() const
+{
+    return look_.folded.empty() ? shardNumber(*style_.cluster, shard_.id)
+                                : QStringLiteral("\u00D7%1").arg(look_.folded.size());
 }
 
 QString ShardCardItem::stateText() const
 {
-    if (look_.moving)
-        return QObject::tr("moving \u2192 %1").arg(nodeName(*style_.cluster, *look_.moving));
-    if (look_.requested)
-        return QObject::tr("requested \u2192 %1").arg(nodeName(*style_.cluster, *look_.requested));
+    if (const auto target = look_.moving ? look_.moving : look_.requested)
+        return QObject::tr("moving \u2192 %1").arg(nodeName(*style_.cluster, *target));
     if (look_.drafted)
-        return QObject::tr("staged \u2192 %1").arg(nodeName(*style_.cluster, *look_.drafted));
+        return QObject::tr("draft \u2192 %1").arg(nodeName(*style_.cluster, *look_.drafted));
     if (!style_.live()) return sightShardText(style_.sight);
     return shard_.state == ShardState::kLive ? QString() : shardStateText(shard_.state);
 }
@@ -100,6 +123,11 @@ QString ShardCardItem::stateText() const
 QString ShardCardItem::spokenText() const
 {
     QString name = shardName(*style_.cluster, shard_.id);
+    if (!look_.folded.empty())
+        return QObject::tr("%1 shards of stage %2 on %3, with %4 of the load. Select to unfold")
+            .arg(look_.folded.size())
+            .arg(style_.stages.value(shard_.stage), nodeName(*style_.cluster, shard_.node),
+                 formatPercent(clampPpm(shareOfLoad() * kOneNode)));
     if (!style_.stages.isEmpty())
         name = QObject::tr("%1 of stage %2").arg(name, style_.stages.value(shard_.stage));
     const QString node = nodeName(*style_.cluster, shard_.node);
@@ -122,6 +150,9 @@ QString ShardCardItem::spokenText() const
 BoardFigure ShardCardItem::mainFigure() const
 {
     if (style_.forecast) return {QObject::tr("Forecast"), formatPercent(shard_.predicted)};
+    if (style_.metric == ShardMetric::kLoad && style_.live() && !style_.stages.isEmpty())
+        return {QObject::tr("Share of load"),
+                QStringLiteral("%1 %").arg(std::lround(100 * shareOfLoad()))};
     const LoadSample* newest = style_.live() ? style_.newestOf(shard_.id) : nullptr;
     return {style_.metric == ShardMetric::kRecovery ? QObject::tr("Recovery")
                                                     : metricTitle(style_.metric),
@@ -140,9 +171,7 @@ std::vector<BoardFigure> ShardCardItem::figures() const
     return {
         mainFigure(),
         {isPinned(shard_) ? QObject::tr("Pinned interval") : QObject::tr("Checkpoint every"),
-         shard_.intervalMs > 1000 && shard_.intervalMs % 1000 != 0
-             ? formatMillis(shard_.intervalMs)
-             : formatInterval(shard_.intervalMs)},
+         formatInterval(shard_.intervalMs)},
         {standby ? QObject::tr("Standby failover") : QObject::tr("Recovery"),
          estimated ? formatMillis(static_cast<double>(shard_.recoveryEstimateMs)) : unknownText()},
         {QObject::tr("Buffered"), formatBytes(shard_.bufferedBytes)}};
@@ -186,7 +215,7 @@ void ShardCardItem::paintCompact(QPainter& painter, const QRectF& inside) const
         painter.drawText(line, Qt::AlignVCenter, shardName(*style_.cluster, shard_.id));
     } else {
         paintStage(painter, line);
-        shown.front().label = shardNumber(*style_.cluster, shard_.id);
+        shown.front().label = numberText();
     }
     if (!style_.forecast)
         shown[1].label = isPinned(shard_) ? QObject::tr("Pinned") : QObject::tr("Interval");
@@ -214,7 +243,7 @@ void ShardCardItem::paintRow(QPainter& painter, const QRectF& line) const
 {
     const Tokens& t = style_.tokens();
     const bool isFramed = !style_.cluster->partitions.empty();
-    const QString number = shardNumber(*style_.cluster, shard_.id);
+    const QString number = numberText();
     painter.setFont(style_.label);
     painter.setPen(problemText().isEmpty() ? t.text : t.failed);
     painter.drawText(line, Qt::AlignLeft | Qt::AlignVCenter, number);
@@ -259,7 +288,8 @@ void ShardCardItem::paintFrame(QPainter& painter) const
                     look_.selected ? t.surface3 : t.surface2, Qt::transparent,
                     style_.live() ? classEdge(t, shard_.loadClass) : t.lineStrong};
     if (style_.forecast) frame.edge = t.predicted;
-    if (!problemText().isEmpty()) frame.edge = t.failed;
+    if (!problemText().isEmpty() || isHot()) frame.edge = t.failed;
+    if (isHot()) frame.border = QPen(t.failed);
     if (look_.requested || look_.drafted) frame.border = QPen(t.accent, 1, Qt::DashLine);
     if (look_.focused) frame.border = QPen(t.accent, space::kFocusRing);
     if (look_.requested || (style_.live() && shard_.state != ShardState::kLive))
@@ -300,13 +330,12 @@ void ShardCardItem::paintHead(QPainter& painter, const QRectF& line) const
     }
     painter.setFont(style_.title);
     painter.setPen(t.text);
-    painter.drawText(line, Qt::AlignLeft | Qt::AlignVCenter, QString::number(shard_.id.value));
+    painter.drawText(line, Qt::AlignLeft | Qt::AlignVCenter, numberText());
     painter.setFont(style_.label);
     painter.setPen(ink);
     painter.drawText(line, Qt::AlignRight | Qt::AlignVCenter, note);
     if (style_.stages.isEmpty()) return;
-    const int idWidth =
-        QFontMetrics(style_.title).horizontalAdvance(QString::number(shard_.id.value));
+    const int idWidth = QFontMetrics(style_.title).horizontalAdvance(numberText());
     paintStage(painter,
                line.adjusted(idWidth + space::kInCard, 0,
                              -painter.fontMetrics().horizontalAdvance(note) - space::kUnit, 0));

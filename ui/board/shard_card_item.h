@@ -18,6 +18,7 @@ public:
         std::optional<NodeId> drafted;    // the draft takes the shard there
         std::optional<NodeId> requested;  // sent, but not yet in a snapshot
         std::optional<NodeId> moving;     // the engine is moving the shard there
+        std::vector<ShardId> folded;      // the shards that the card stands for; empty: its own
         friend bool operator==(const Look&, const Look&) = default;
     };
 
@@ -42,6 +43,9 @@ private:
     void paintSparkline(QPainter& painter, const QRectF& rect) const;
     void paintForecastBar(QPainter& painter, const QRectF& rect) const;
     BoardFigure mainFigure() const;
+    double shareOfLoad() const;
+    bool isHot() const;
+    QString numberText() const;
     QString stateText() const;
     // Why the shard needs action; empty: it does not.
     QString problemText() const;

@@ -5,12 +5,14 @@
 #include "ui/bridge/cluster_changes.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_changes.h"
+#include "ui/bridge/shard_names.h"
 
 #include <variant>
 
 namespace foreshard::ui {
+namespace {
 
-std::optional<Change> describeChange(const CommandBody& body, const ClusterSnapshot& snapshot)
+std::optional<Change> changeOfCommand(const CommandBody& body, const ClusterSnapshot& snapshot)
 {
     using Described = std::optional<Change>;
     if (Described change = partitionedChange(body, snapshot)) return change;
@@ -29,6 +31,17 @@ std::optional<Change> describeChange(const CommandBody& body, const ClusterSnaps
                           [&](const auto& one) { return Described(changeFor(one, snapshot)); },
                       },
                       body);
+}
+
+}  // namespace
+
+std::optional<Change> describeChange(const CommandBody& body, const ClusterSnapshot& snapshot)
+{
+    std::optional<Change> change = changeOfCommand(body, snapshot);
+    if (!change) return change;
+    for (QString* text : {&change->title, &change->verb, &change->cost, &change->warning})
+        *text = withMachineWords(snapshot, *text);
+    return change;
 }
 
 }  // namespace foreshard::ui

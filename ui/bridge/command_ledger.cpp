@@ -31,6 +31,7 @@ void CommandLedger::answered(const CommandReply& reply)
     const auto asked = std::find_if(commands_.rbegin(), commands_.rend(),
                                     [&](const SentCommand& one) { return one.id == reply.id; });
     if (asked == commands_.rend()) return;
+    asked->wasUnknown = asked->outcome == CommandOutcome::kUnknown;
     asked->outcome = reply.ok                       ? CommandOutcome::kApplied
                      : reply.code == Errc::kTimeout ? CommandOutcome::kUnknown
                                                     : CommandOutcome::kRefused;
@@ -68,6 +69,24 @@ std::vector<CommandReply> CommandLedger::overdue(std::int64_t nowMs)
     return silences;
 }
 
+std::vector<CommandReply> CommandLedger::proven(const ClusterSnapshot& snapshot)
+{
+    std::vector<CommandReply> replies;
+    for (const SentCommand& command : commands_) {
+        if (command.outcome != CommandOutcome::kUnknown || !command.move) continue;
+        const auto hasArrived = [&](ShardId id) {
+            const auto shard = std::ranges::find(snapshot.shards, id, &ShardSnapshot::id);
+            return shard != snapshot.shards.end() && shard->node == command.move->to;
+        };
+        if (!std::ranges::all_of(command.move->shards, hasArrived)) continue;
+        CommandReply& reply = replies.emplace_back();
+        reply.id = command.id;
+        reply.ok = true;
+        answered(reply);
+    }
+    return replies;
+}
+
 const SentCommand* CommandLedger::find(std::uint64_t id) const
 {
     const auto found = std::find_if(commands_.rbegin(), commands_.rend(),
@@ -88,6 +107,8 @@ std::size_t CommandLedger::waiting() const
         [](const SentCommand& one) { return one.outcome == CommandOutcome::kWaiting; }));
 }
 
+QString unknownOutcomeText() { return tr("outcome unknown: check before trying again"); }
+
 QString outcomeText(const SentCommand& command)
 {
     switch (command.outcome) {
@@ -101,7 +122,7 @@ QString outcomeText(const SentCommand& command)
         case CommandOutcome::kRefused:
             return tr("refused: %1").arg(command.answer);
         case CommandOutcome::kUnknown:
-            return tr("outcome unknown: check before trying again");
+            return unknownOutcomeText();
     }
     return {};
 }

@@ -2,12 +2,14 @@
 // What was asked of the engine and what became of it: nothing stays without an outcome. Pure; the
 // bridge tells it the time. Bounded: the oldest are forgotten.
 #include "engine/common/model/command.h"
+#include "engine/common/model/snapshot.h"
 
 #include <QString>
 
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -31,6 +33,8 @@ struct SentCommand {
     CommandOutcome outcome = CommandOutcome::kWaiting;
     QString answer = {};  // what the engine said
     LogIndex index = 0;   // of the control log once it was applied; 0: it changed nothing there
+    std::optional<MoveCommand> move = {};  // whose effect a snapshot can prove
+    bool wasUnknown = false;               // before its present outcome
 };
 
 class CommandLedger {
@@ -49,6 +53,8 @@ public:
     // An answer, kTimeout, for each whose time is up at `nowMs`: it is kUnknown from now on, until
     // a late one comes.
     std::vector<CommandReply> overdue(std::int64_t nowMs);
+    // An answer for each move with an unknown outcome that `snapshot` shows as done.
+    std::vector<CommandReply> proven(const ClusterSnapshot& snapshot);
 
     const std::deque<SentCommand>& commands() const { return commands_; }  // oldest first
     // Null for an unknown id.
@@ -66,5 +72,6 @@ private:
 
 // "applied at index 17", "refused: ...", "not known whether it was applied: ...".
 QString outcomeText(const SentCommand& command);
+QString unknownOutcomeText();
 
 }  // namespace foreshard::ui

@@ -92,6 +92,9 @@ void EngineBridge::take()
     }
     for (const CommandReply& silence : commands_->overdue(nowMs()))
         Q_EMIT replyArrived(silence);
+    if (newest_)
+        for (const CommandReply& proof : commands_->proven(*newest_))
+            Q_EMIT replyArrived(proof);
     if (commands_->waiting() == 0) patience_.stop();
 }
 
@@ -217,6 +220,7 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, const Se
     const WallMillis wallMs = newest_ ? newest_->wallMs + sinceNewest_.elapsed() : 0;
     SentCommand sent{0, text, wallMs, nowMs(), asks, now->raft.commit};
     if (change && text.isEmpty()) sent.text = change->title;
+    if (const auto* move = std::get_if<MoveCommand>(&body)) sent.move = *move;
     const auto refuse = [&](Errc code, const char* message) -> std::uint64_t {
         Q_EMIT replyArrived(commands_->refused(sent, code, message));
         return 0;

@@ -229,9 +229,15 @@ WallMillis forecastEnd(const ClusterSnapshot& now)
     const WallMillis soon = now.wallMs + kHorizonMs.back();
     if (!hasLongForecast(now)) return soon;
     const auto& curve = now.capacity.advice.curve;
-    const Minute last = curve.empty()
-                            ? now.capacity.nowMs / CapacityTime::kMsPerMinute + kMinutesPerDay
-                            : curve.back().minute;
+    Minute last = curve.empty() ? now.capacity.nowMs / CapacityTime::kMsPerMinute + kMinutesPerDay
+                                : curve.back().minute;
+    // Nothing is known after the declared periods, and a short one must stay visible.
+    if (curve.empty()) {
+        const std::int64_t untilMs =
+            std::ranges::max(now.capacity.expectations, {}, &LoadExpectation::untilMs).untilMs;
+        const std::int64_t endMs = untilMs + (untilMs - now.capacity.nowMs) / 2;
+        last = std::min(last, endMs / CapacityTime::kMsPerMinute + 1);
+    }
     return std::max(soon, CapacityTime(now).toWall(last * CapacityTime::kMsPerMinute));
 }
 

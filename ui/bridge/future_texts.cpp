@@ -35,19 +35,6 @@ std::optional<FuturePoint> nextTurn(const FutureCurve& curve)
     return turn;
 }
 
-QString nextSecondsText(const ClusterSnapshot& now)
-{
-    const FutureCurve curve = clusterFuture(now, ForecastReach::kSeconds);
-    const Ppm load = curve.front().p50;
-    const Ppm next = curve.back().p50;
-    const QString text = isClearlyAbove(next, load)
-                             ? QObject::tr("Load is forecast to rise to %1 within %2.")
-                         : isClearlyAbove(load, next)
-                             ? QObject::tr("Load is forecast to fall to %1 within %2.")
-                             : QObject::tr("Load is forecast to stay near %1 for the next %2.");
-    return text.arg(estimateText(nodeLoadText(next)), roundedSpanText(kHorizonMs.back()));
-}
-
 QString longForecastStartText(const CapacitySnapshot& capacity)
 {
     constexpr Minute kFirstForecastMinutes = 180;
@@ -160,7 +147,7 @@ QString nextLoadText(const ClusterSnapshot& now)
 {
     if (forecastEnd(now) == now.wallMs)
         return QObject::tr("There is no forecast while the job is not running.");
-    if (!hasLongForecast(now)) return nextSecondsText(now);
+    if (!hasLongForecast(now)) return longForecastStartText(now.capacity);
     const CapacityTime time(now);
     const FutureCurve curve = clusterFuture(now);
     const std::optional<FuturePoint> turn = nextTurn(curve);
@@ -188,14 +175,7 @@ QString nextExpectedText(const ClusterSnapshot& now)
 {
     if (forecastEnd(now) == now.wallMs || !forecastsRate(now)) return nextLoadText(now);
     const std::vector<RatePoint>& future = now.capacity.advice.rates.future;
-    if (future.empty()) {
-        const FutureCurve curve = clusterFuture(now, ForecastReach::kSeconds);
-        const double growth =
-            curve.front().p50 > 0 ? 1.0 * curve.back().p50 / curve.front().p50 : 1;
-        return QObject::tr("Input is forecast at %1 for the next %2.")
-            .arg(estimateText(fineRateText(std::min(growth, 2.0) * now.recordsPerSecond)),
-                 roundedSpanText(kHorizonMs.back()));
-    }
+    if (future.empty()) return nextLoadText(now);
     const auto [low, high] = std::ranges::minmax(future, {}, &RatePoint::p50);
     const QString rate = estimateText(fineRateText(high.p50));
     if (!(high.p50 > 1.2 * low.p50)) {
@@ -211,8 +191,7 @@ QString nextExpectedText(const ClusterSnapshot& now)
 QString nextActionText(const ClusterSnapshot& now)
 {
     const CapacitySnapshot& capacity = now.capacity;
-    if (forecastEnd(now) == now.wallMs) return {};
-    if (!hasLongForecast(now)) return longForecastStartText(capacity);
+    if (forecastEnd(now) == now.wallMs || !hasLongForecast(now)) return {};
     if (capacity.planned.empty()) {
         return capacity.mode == AutoscaleMode::kAuto ? forecastUseText(capacity.advice.gate)
                                                      : fixedCapacityText(now);

@@ -363,6 +363,9 @@ std::vector<HealthPart> healthOf(const ClusterSnapshot& snapshot, const HealthLi
     addLatency(snapshot, limits, parts);
     addWorstDeath(snapshot, limits, parts);
     if (snapshot.diagnosis.isKnown()) deferToEngine(snapshot, limits, parts);
+    for (HealthPart& part : parts)
+        for (QString* text : {&part.text, &part.why})
+            *text = withMachineWords(snapshot, *text);
     std::stable_sort(parts.begin(), parts.end(), [](const HealthPart& a, const HealthPart& b) {
         const auto rank = [](const HealthPart& part) {
             if (!part.wrong) return part.tone == HealthTone::kFailed ? 2 : 3;

@@ -115,7 +115,7 @@ QString withClusterNames(const ClusterSnapshot& snapshot, const QString& text)
         else
             named += match.captured();
     }
-    return named + text.mid(done);
+    return withMachineWords(snapshot, named + text.mid(done));
 }
 
 Change changeFor(const MovePartitionCommand& move, const ClusterSnapshot& snapshot)

@@ -169,7 +169,9 @@ QString loadWarning(std::vector<NodeChange> changes)
         peak = std::max(peak, change.before);
     const NodeChange* worst = nullptr;
     for (const NodeChange& change : changes) {
-        const bool overloads = change.after > kOneNode && change.after > change.before;
+        // A backlog counts as load, so even the move that ends an overload may exceed the capacity.
+        const bool overloads =
+            change.after > kOneNode && change.after > change.before && change.after + kNoise > peak;
         const bool raisesPeak = change.after >= kTightLoad && change.after > peak + kNoise;
         if ((overloads || raisesPeak) && (worst == nullptr || change.after > worst->after))
             worst = &change;

@@ -75,7 +75,7 @@ QString titleOf(const SavedCluster& cluster)
     if (!cluster.name.isEmpty()) return cluster.name;
     if (cluster.kind == ClusterKind::kStream)
         return streamOf(cluster.where).source.section(QLatin1Char('/'), -1);
-    return cluster.kind == ClusterKind::kDemo ? QObject::tr("Demo") : cluster.where;
+    return cluster.kind == ClusterKind::kDemo ? QObject::tr("Sample") : cluster.where;
 }
 
 StreamWords streamOf(const QString& text)

@@ -13,6 +13,18 @@ inline QStringList stageNamesOf(const ClusterSnapshot& snapshot)
     return QStringList{QObject::tr("source")} + stageTitles(snapshot.stages);
 }
 
+// A deployment numbers the stages anew, and the names of earlier versions are not kept.
+inline QStringList stageNamesAt(const ClusterSnapshot& newest, WallMillis at)
+{
+    QStringList names = stageNamesOf(newest);
+    const bool isEarlier = std::ranges::any_of(newest.milestones, [at](const Milestone& one) {
+        return one.kind == MilestoneKind::kDeployment && one.wallMs > at;
+    });
+    for (qsizetype stage = 1; isEarlier && stage < names.size(); ++stage)
+        names[stage] = QObject::tr("earlier stage %1").arg(stage);
+    return names;
+}
+
 inline QString stageInputsText(std::span<const StageSnapshot> stages, const StageSnapshot& stage)
 {
     // A stage of constant rows reads no table and no other stage.

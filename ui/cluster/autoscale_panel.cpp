@@ -1,6 +1,7 @@
 #include "ui/cluster/autoscale_panel.h"
 
 #include "ui/bridge/partition_texts.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
 #include <QComboBox>
@@ -111,8 +112,8 @@ void AutoscalePanel::addFigures(const Theme& theme)
     auto* grid = new QGridLayout;
     grid->setVerticalSpacing(0);
     for (const QString& name :
-         {QObject::tr("Live nodes"), QObject::tr("Starting nodes"), QObject::tr("Draining nodes"),
-          QObject::tr("Wanted nodes"), QObject::tr("Time to start a node")}) {
+         {QObject::tr("In service"), QObject::tr("Starting"), QObject::tr("Draining"),
+          QObject::tr("Wanted"), QObject::tr("Time to start one")}) {
         auto* figure = new QLabel(this);
         figure->setFont(theme.number());
         connect(&theme, &Theme::changed, figure,
@@ -135,8 +136,8 @@ void AutoscalePanel::addForm()
     auto* grid = new QGridLayout(form_);
     grid->setContentsMargins(0, space::kInCard, 0, 0);
     addLabelled(*grid, QObject::tr("Mode"), mode_);
-    addLabelled(*grid, QObject::tr("Minimum nodes"), min_);
-    addLabelled(*grid, QObject::tr("Maximum nodes"), max_);
+    addLabelled(*grid, QObject::tr("Minimum"), min_);
+    addLabelled(*grid, QObject::tr("Maximum"), max_);
     addLabelled(*grid, QObject::tr("A record is late after"), wait_);
     addLabelled(*grid, QObject::tr("Late records allowed"), late_);
     column().addWidget(form_);
@@ -217,7 +218,7 @@ void AutoscalePanel::refresh()
         capacity.leadMeasured ? formatSpan(capacity.terms.leadMs) : unknownText()};
     for (qsizetype i = 0; i < texts.size(); ++i)
         figures_[i]->setText(texts[i]);
-    note_->setText(wantedReason(capacity) + clockNote(capacity));
+    note_->setText(withMachineWords(*snapshot, wantedReason(capacity) + clockNote(capacity)));
     accept_->setVisible(decided && capacity.mode == AutoscaleMode::kPropose
                         && capacity.wanted != capacity.live + capacity.starting);
     updateButtons();

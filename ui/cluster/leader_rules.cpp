@@ -25,10 +25,8 @@ bool canLead(const MachineSnapshot& machine)
 
 QString memberName(const ClusterSnapshot& snapshot, std::uint32_t member)
 {
-    QString name = QObject::tr("member %1").arg(member);
-    if (const MachineSnapshot* machine = machineOfMember(snapshot, member))
-        name += QStringLiteral(" (%1)").arg(plainText(machine->name));
-    return name;
+    const MachineSnapshot* machine = machineOfMember(snapshot, member);
+    return machine != nullptr ? plainText(machine->name) : QObject::tr("member %1").arg(member);
 }
 
 QString membershipText(const RaftSnapshot& raft)

@@ -77,7 +77,7 @@ RaftView::RaftView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
       theme_(theme),
       members_(new MemberPanel{bridge, theme, this}),
       log_(new RaftLogModel{this}),
-      map_(new TextRowsModel{{tr("Shard"), tr("Node"), tr("Epoch"), tr("Index")}, this}),
+      map_(new TextRowsModel{{tr("Shard"), tr("Runs on"), tr("Epoch"), tr("Index")}, this}),
       strip_(new TermStrip{theme, this})
 {
     auto* content = new QWidget{this};
@@ -223,7 +223,7 @@ void RaftView::showNumbers(const ClusterSnapshot& snapshot)
     const auto leader =
         std::ranges::find(raft.members, RaftRole::kLeader, &RaftMemberSnapshot::role);
     numbers_[kTerm]->setText(formatCount(raft.term));
-    numbers_[kLeader]->setText(leader != raft.members.end() ? tr("member %1").arg(leader->id)
+    numbers_[kLeader]->setText(leader != raft.members.end() ? memberName(snapshot, leader->id)
                                : bridge_.live()             ? tr("none", "no leader")
                                                             : unknownText());
     numbers_[kCommit]->setText(formatCount(raft.commit));

@@ -73,7 +73,8 @@ QLayout* DemoView::buildHead()
     const auto addButton = [&](const QString& text, bool onCluster) {
         auto* button = new QPushButton{text, this};
         connect(button, &QPushButton::clicked, this, [this, onCluster] {
-            bridge_.hooks()->openDemo(QString::fromLatin1(onCluster ? kClusterDemoScenario : ""));
+            bridge_.hooks()->openDemo(
+                QString::fromLatin1(onCluster ? kClusterDemoScenario : "daily-peak"));
         });
         row->addWidget(button);
     };

@@ -15,7 +15,7 @@ ForecastCard backtestCard(const RateBacktest& backtest)
     ForecastCard card{QObject::tr("Forecast error")};
     const std::optional<BacktestScore> score = scoreOf(backtest);
     if (!score) {
-        card.lines << QObject::tr("No records have arrived since the first forecast.");
+        card.lines << QObject::tr("No forecast has been scored yet.");
         return card;
     }
     const auto percent = [](double share) { return formatPercent(clampPpm(share * kOneNode)); };
@@ -86,13 +86,10 @@ ForecastCard scalingCard(const ClusterSnapshot& now)
 
 }  // namespace
 
-std::vector<ForecastCard> effectCards(const ClusterSnapshot& now, const SnapshotHistory& history,
-                                      ForecastReach reach)
+std::vector<ForecastCard> effectCards(const ClusterSnapshot& now, const SnapshotHistory& history)
 {
-    const RateBacktest longest = historyBacktest(now.capacity);
-    const bool isLong = reach == ForecastReach::kLongest && scoreOf(longest);
-    return {backtestCard(isLong ? longest : secondsBacktest(history, now.wallMs)),
-            checkpointCard(now, history), scalingCard(now)};
+    return {backtestCard(historyBacktest(now.capacity)), checkpointCard(now, history),
+            scalingCard(now)};
 }
 
 }  // namespace foreshard::ui

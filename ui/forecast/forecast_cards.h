@@ -15,9 +15,8 @@ struct ForecastCard {
     QString footnote = {};
 };
 
-// The backtest of the long or the short forecast, then checkpoints and scaling beside their rivals.
-std::vector<ForecastCard> effectCards(const ClusterSnapshot& now, const SnapshotHistory& history,
-                                      ForecastReach reach);
+// The backtest of the forecast, then checkpoints and scaling beside their rivals.
+std::vector<ForecastCard> effectCards(const ClusterSnapshot& now, const SnapshotHistory& history);
 // Peaks, and shards that were prepared outside a peak.
 std::vector<ForecastCard> incidentCards(const ClusterSnapshot& now);
 std::vector<ForecastCard> proposalCards(const ClusterSnapshot& now);

@@ -13,22 +13,21 @@
 namespace foreshard::ui {
 namespace {
 
-constexpr std::array<std::int64_t, 4> kChartHorizonsMs{kHorizonMs.back(), CapacityTime::kMsPerHour,
-                                                       6 * CapacityTime::kMsPerHour,
-                                                       24 * CapacityTime::kMsPerHour};
+constexpr std::array<std::int64_t, 3> kChartHorizonsMs{
+    CapacityTime::kMsPerHour, 6 * CapacityTime::kMsPerHour, 24 * CapacityTime::kMsPerHour};
 
 int defaultHorizon(const ClusterSnapshot& now)
 {
     const CapacitySnapshot& capacity = now.capacity;
     const bool inPeak = !capacity.incidents.empty() && capacity.incidents.back().endedMs == 0;
-    if (inPeak || (capacity.clockSpeed > 1 && capacity.incidents.empty())) return 2;
-    if (capacity.clockSpeed > 1) return 3;
+    if (inPeak || (capacity.clockSpeed > 1 && capacity.incidents.empty())) return 1;
+    if (capacity.clockSpeed > 1) return 2;
     if (!hasLongForecast(now)) return 0;
-    if (!capacity.advice.curve.empty()) return capacity.historyMinutes < kMinutesPerDay ? 2 : 3;
+    if (!capacity.advice.curve.empty()) return capacity.historyMinutes < kMinutesPerDay ? 1 : 2;
     const std::int64_t inMs =
         std::ranges::min(capacity.expectations, {}, &LoadExpectation::fromMs).fromMs
         - capacity.nowMs;
-    return inMs < kChartHorizonsMs[1] ? 1 : inMs < kChartHorizonsMs[2] ? 2 : 3;
+    return inMs < kChartHorizonsMs[0] ? 0 : inMs < kChartHorizonsMs[1] ? 1 : 2;
 }
 
 }  // namespace
@@ -50,7 +49,7 @@ ForecastChartPanel::ForecastChartPanel(EngineBridge& bridge, const Theme& theme,
     auto* head = new QHBoxLayout;
     head->setSpacing(space::kInCard);
     unit_->setAccessibleName(tr("Unit"));
-    unit_->addItems({tr("Records per second"), tr("Load in nodes")});
+    unit_->addItems({tr("Records per second"), tr("Load and capacity")});
     head->addWidget(unit_);
     head->addWidget(title_, 1);
     head->addWidget(label);
@@ -83,7 +82,7 @@ void ForecastChartPanel::refresh(SnapshotPtr now)
         unit_->setCurrentIndex(forecastsRate(*now_) ? 0 : 1);
     band_->setScene(buildScene());
     const bool predatesRun =
-        now_ && reach() == ForecastReach::kLongest && now_->capacity.clockSpeed <= 1
+        now_ && now_->capacity.clockSpeed <= 1
         && 60 * static_cast<double>(now_->capacity.historyMinutes - 1) > now_->uptimeSeconds;
     const QString note =
         predatesRun ? tr("Any old or imported input is shown whole weeks later.") : QString();
@@ -91,11 +90,6 @@ void ForecastChartPanel::refresh(SnapshotPtr now)
 }
 
 bool ForecastChartPanel::showsRate() const { return unit_->currentIndex() == 0; }
-
-ForecastReach ForecastChartPanel::reach() const
-{
-    return horizon_->currentIndex() == 0 ? ForecastReach::kSeconds : ForecastReach::kLongest;
-}
 
 ForecastScene ForecastChartPanel::buildScene() const
 {
@@ -108,19 +102,12 @@ ForecastScene ForecastChartPanel::buildScene() const
     const std::int64_t aheadMs =
         kChartHorizonsMs[static_cast<std::size_t>(horizon_->currentIndex())];
     const WallMillis shownMs = bridge_.snapshot()->wallMs;
-    if (horizon_->currentIndex() == 0) {
-        const LoadSubject subject{bridge_.selectedShard(), bridge_.selectedNode()};
-        scene = showsRate() ? secondsRateScene(*now_, bridge_.history())
-                            : secondsScene(bridge_, subject, 4 * aheadMs);
-        scene.marks = forecastMarks(*now_);
-        if (bridge_.showsFuture()) scene.shownMs = shownMs;
-        return scene;
-    }
     const CapacityTime time(*now_);
     const std::int64_t pastMs =
         std::clamp(bridge_.time().spanMs(), std::min(aheadMs, 12 * CapacityTime::kMsPerHour),
                    kChartHorizonsMs.back());
     scene = showsRate() ? historyRateScene(*now_, aheadMs) : capacityScene(*now_, pastMs, aheadMs);
+    scene.countsMachines = !now_->machines.empty();
     if (shownMs != now_->wallMs) scene.shownMs = time.toClock(shownMs);
     // A compressed clock stands still during a long outage.
     if (time.speed() == 1 && !showsRate()) scene.outages = bridge_.history().outages();
@@ -130,7 +117,7 @@ ForecastScene ForecastChartPanel::buildScene() const
 void ForecastChartPanel::showMoment(std::int64_t atMs)
 {
     if (!now_) return;
-    const WallMillis at = horizon_->currentIndex() == 0 ? atMs : CapacityTime(*now_).toWall(atMs);
+    const WallMillis at = CapacityTime(*now_).toWall(atMs);
     if (at > bridge_.newest()->wallMs)
         bridge_.time().showFuture(at);
     else

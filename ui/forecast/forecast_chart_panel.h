@@ -1,6 +1,5 @@
 #pragma once
-// ForecastChartPanel is the Forecast page's chart with its choice of horizon. Until the user
-// chooses, the panel shows hours if the engine forecasts them, and seconds otherwise.
+// ForecastChartPanel is the Forecast page's chart with its choice of horizon.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/widgets/forecast_band.h"
 
@@ -19,7 +18,6 @@ public:
     // `now` is null unless a job is running.
     void refresh(SnapshotPtr now);
     bool showsRate() const;
-    ForecastReach reach() const;
 
 Q_SIGNALS:
     void choiceChanged();

@@ -1,5 +1,6 @@
 #include "ui/forecast/forecast_view.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/forecast/card_list.h"
 #include "ui/forecast/demo_view.h"
 #include "ui/forecast/forecast_chart_panel.h"
@@ -17,6 +18,22 @@
 #include <QTabWidget>
 
 namespace foreshard::ui {
+namespace {
+
+std::vector<ForecastCard> inWordsOf(const ClusterSnapshot& job, std::vector<ForecastCard> cards)
+{
+    for (ForecastCard& card : cards) {
+        for (QString* text : {&card.title, &card.footnote})
+            *text = withMachineWords(job, *text);
+        for (QString& line : card.lines)
+            line = withMachineWords(job, line);
+        for (QStringList& row : card.rows)
+            row.front() = withMachineWords(job, row.front());
+    }
+    return cards;
+}
+
+}  // namespace
 
 ForecastView::ForecastView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     : QWidget(parent),
@@ -149,9 +166,9 @@ void ForecastView::refreshHeadlines()
 {
     const SnapshotPtr now = origin();
     const auto sentence = chart_->showsRate() ? nextExpectedText : nextLoadText;
-    expected_->setText(now ? keepUnits(sentence(*now))
+    expected_->setText(now ? keepUnits(withMachineWords(*now, sentence(*now)))
                            : tr("There is no forecast without a connection to a running job."));
-    action_->setText(now ? keepUnits(nextActionText(*now)) : QString());
+    action_->setText(now ? keepUnits(withMachineWords(*now, nextActionText(*now))) : QString());
 }
 
 void ForecastView::refreshTabs()
@@ -163,13 +180,13 @@ void ForecastView::refreshTabs()
     if (tabs_->tabText(1) != title) tabs_->setTabText(1, title);
     proposals_->refreshList();
     if (tabs_->currentWidget() == effect_)
-        effect_->setCards(origin() ? effectCards(*origin(), bridge_.history(), chart_->reach())
+        effect_->setCards(origin() ? inWordsOf(shown, effectCards(*origin(), bridge_.history()))
                                    : std::vector<ForecastCard>(),
                           expected_->text());
     if (tabs_->currentWidget() == details_)
-        details_->setCards(
-            origin() ? modelCards(shown, bridge_.history()) : std::vector<ForecastCard>(),
-            expected_->text());
+        details_->setCards(origin() ? inWordsOf(shown, modelCards(shown, bridge_.history()))
+                                    : std::vector<ForecastCard>(),
+                           expected_->text());
     if (tabs_->currentWidget() == outlooks_)
         outlooks_->setOutlooks(origin() ? origin()->diagnosis.outlooks : std::vector<Outlook>());
     if (tabs_->currentWidget() != incidents_) return;
@@ -177,7 +194,7 @@ void ForecastView::refreshTabs()
         tr("Each load peak gets a card here: when it was forecast, when the engine acted, and how "
            "late records were with and without prediction.");
     if (!scales) empty += u' ' + tr("Turn on autoscaling on the Cluster page.");
-    incidents_->setCards(incidentCards(shown), empty);
+    incidents_->setCards(inWordsOf(shown, incidentCards(shown)), empty);
 }
 
 }  // namespace foreshard::ui

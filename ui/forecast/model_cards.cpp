@@ -62,8 +62,14 @@ ForecastCard capacityModelCard(const CapacitySnapshot& capacity)
 
 ForecastCard shardModelCard(const PredictorStatus& predictor)
 {
-    ForecastCard card{QObject::tr("3-second forecast")};
+    ForecastCard card{QObject::tr("Shard forecast")};
     card.lines << QObject::tr("Model: %1").arg(engineText(predictor.model));
+    const GateCode code = predictor.gateCode;
+    if (code == GateCode::kNoAnswer || code == GateCode::kFailed
+        || code == GateCode::kInvalidForecast)
+        card.lines << QObject::tr("Forecast model unavailable, using recent load");
+    if (code == GateCode::kInaccurate)
+        card.lines << QObject::tr("Forecast model inaccurate, using recent load");
     if (predictor.errorRatio <= 0) {
         card.lines << QObject::tr("No forecast has been scored yet.");
         return card;

@@ -11,56 +11,10 @@ namespace {
 
 constexpr std::int64_t kBacktestMinuteMs = CapacityTime::kMsPerMinute;
 
-struct RateMoment {
-    WallMillis wallMs = 0;
-    double rate = 0;
-    double load = 0;
-    double predicted = 0;
-};
-
-std::vector<RateMoment> rateMomentsIn(const SnapshotHistory& history, WallRange range)
-{
-    std::vector<RateMoment> moments;
-    for (const ClusterSample& sample : history.cluster())
-        if (range.has(sample.wallMs)) moments.push_back({sample.wallMs, sample.recordsPerSecond});
-    for (const auto& [id, samples] : history.nodeSamples()) {
-        auto sample = std::ranges::lower_bound(samples, range.fromMs, {}, &NodeSample::wallMs);
-        for (RateMoment& moment : moments) {
-            while (sample != samples.end() && sample->wallMs < moment.wallMs)
-                ++sample;
-            if (sample == samples.end() || sample->wallMs != moment.wallMs) continue;
-            moment.load += sample->load;
-            moment.predicted += sample->predicted;
-        }
-    }
-    return moments;
-}
-
-// The engine forecasts load. Closing windows is load too, but brings no records.
-double rateAtLoad(const RateMoment& now, double load)
-{
-    return now.rate * (now.load > 0 ? std::min(load / now.load, 2.0) : 1);
-}
-
 struct FutureRate {
     std::int64_t atMs = 0;
     std::array<double, 3> quantiles = {};
 };
-
-// The model's band is that of the load, whose fixed costs vary less than the arrivals do.
-void widenByErrors(const RateBacktest& backtest, std::vector<FutureRate>& future)
-{
-    std::vector<double> errors;
-    for (const RateBacktest::Step& step : backtest.steps)
-        if (step.forecast >= 0 && step.arrived >= 0) errors.push_back(step.arrived - step.forecast);
-    const std::size_t tenth = errors.size() / 10;
-    std::ranges::sort(errors);
-    for (std::size_t i = 1; tenth > 0 && i < future.size(); ++i) {
-        auto& [low, median, high] = future[i].quantiles;
-        low = std::min(low, std::max(0.0, median + errors[tenth]));
-        high = std::max(high, median + errors[errors.size() - 1 - tenth]);
-    }
-}
 
 void plotRates(const RateBacktest& backtest, const std::vector<FutureRate>& future,
                ForecastScene& scene)
@@ -94,25 +48,6 @@ void plotRates(const RateBacktest& backtest, const std::vector<FutureRate>& futu
 }
 
 }  // namespace
-
-RateBacktest secondsBacktest(const SnapshotHistory& history, WallMillis nowMs)
-{
-    RateBacktest backtest{kHorizonMs[kOneSecond]};
-    const std::vector<RateMoment> moments =
-        rateMomentsIn(history, {nowMs - kBacktestMinuteMs / 2, nowMs});
-    for (const RateMoment& moment : moments) {
-        RateBacktest::Step& step = backtest.steps.emplace_back();
-        step = {moment.wallMs, moment.rate};
-        const auto later = std::ranges::upper_bound(moments, moment.wallMs - backtest.horizonMs, {},
-                                                    &RateMoment::wallMs);
-        if (later == moments.begin()) continue;
-        const RateMoment& then = *std::prev(later);
-        if (moment.wallMs - then.wallMs > 3 * backtest.horizonMs) continue;
-        step.forecast = rateAtLoad(then, then.predicted);
-        step.lastValue = then.rate;
-    }
-    return backtest;
-}
 
 RateBacktest historyBacktest(const CapacitySnapshot& capacity)
 {
@@ -162,27 +97,6 @@ std::optional<BacktestScore> scoreOf(const RateBacktest& backtest)
                         error(&Step::lastValue)};
     if (hasYesterday) score.yesterday = error(&Step::yesterday);
     return score;
-}
-
-ForecastScene secondsRateScene(const ClusterSnapshot& now, const SnapshotHistory& history)
-{
-    const RateBacktest backtest = secondsBacktest(history, now.wallMs);
-    ForecastScene scene;
-    scene.nowMs = now.wallMs;
-    scene.range = {now.wallMs - kBacktestMinuteMs / 5, now.wallMs + kHorizonMs.back()};
-    if (!backtest.steps.empty())
-        scene.range.fromMs = std::min(scene.range.fromMs, backtest.steps.front().atMs);
-    scene.outages = history.outages();
-    const FutureCurve loads = clusterFuture(now, ForecastReach::kSeconds);
-    std::vector<FutureRate> future;
-    for (const FuturePoint& one : loads) {
-        const RateMoment present{now.wallMs, now.recordsPerSecond, 1.0 * loads.front().p50};
-        const auto rate = [&present](double load) { return rateAtLoad(present, load); };
-        future.push_back({one.wallMs, {rate(one.p10), rate(one.p50), rate(one.p90)}});
-    }
-    widenByErrors(backtest, future);
-    plotRates(backtest, future, scene);
-    return scene;
 }
 
 ForecastScene historyRateScene(const ClusterSnapshot& now, std::int64_t aheadMs)

@@ -27,14 +27,11 @@ struct BacktestScore {
     std::optional<double> yesterday = {};
 };
 
-// The shard forecast in the 30 s before `nowMs`.
-RateBacktest secondsBacktest(const SnapshotHistory& history, WallMillis nowMs);
 // On the capacity clock. Has only arrivals until the predictor answers.
 RateBacktest historyBacktest(const CapacitySnapshot& capacity);
 // Empty until records have arrived in a few steps with a forecast.
 std::optional<BacktestScore> scoreOf(const RateBacktest& backtest);
 
-ForecastScene secondsRateScene(const ClusterSnapshot& now, const SnapshotHistory& history);
 ForecastScene historyRateScene(const ClusterSnapshot& now, std::int64_t aheadMs);
 
 }  // namespace foreshard::ui

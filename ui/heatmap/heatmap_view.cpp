@@ -144,8 +144,8 @@ void HeatmapView::buildPages()
     empty_ = makeEmptyLabel({}, this);
     map_ = new HeatmapWidget(theme_, this);
     map_->setToolTip(tr("Drag to zoom; double-click to rewind all pages to that moment"));
-    model_ = new TextRowsModel({tr("Shard"), tr("Node"), tr("Highest"), tr("At (UTC)"), tr("Last")},
-                               this);
+    model_ = new TextRowsModel(
+        {tr("Shard"), tr("Runs on"), tr("Highest"), tr("At (UTC)"), tr("Last")}, this);
     table_ = makePlainTable(model_, tr("The highest value of each shard"), this);
     pages_->insertWidget(kEmptyPage, empty_);
     pages_->insertWidget(kMapPage, map_);

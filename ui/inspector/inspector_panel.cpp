@@ -206,7 +206,7 @@ InspectorPanel::Page InspectorPanel::makePage(const QStringList& names)
 void InspectorPanel::buildShardPage()
 {
     shardPage_ = makePage({tr("Load"), tr("Expected range"), tr("Closing windows"),
-                           tr("Input rate"), tr("Data rate"), tr("Cost per record"), tr("Node"),
+                           tr("Input rate"), tr("Data rate"), tr("Cost per record"), tr("Runs on"),
                            tr("State"), tr("Checkpoint"), tr("Taken (UTC)"), tr("Buffered"),
                            tr("Records applied"), tr("Key slots"), tr("Epoch")});
     band_ = addBand(shardPage_);
@@ -226,7 +226,7 @@ ForecastBand* InspectorPanel::addBand(Page& page)
 
 void InspectorPanel::buildSeveralPage()
 {
-    severalPage_ = makePage({tr("Predicted load"), tr("Input rate"), tr("On nodes"), tr("Buffered"),
+    severalPage_ = makePage({tr("Predicted load"), tr("Input rate"), tr("Run on"), tr("Buffered"),
                              tr("To replay"), tr("Slowest recovery")});
     addActs(severalPage_);
 }
@@ -234,7 +234,7 @@ void InspectorPanel::buildSeveralPage()
 void InspectorPanel::addActs(Page& page)
 {
     if (bridge_.readOnly()) return;
-    auto* move = addButton(page, tr("Move to another node\u2026"));
+    auto* move = addButton(page, tr("Move\u2026"));
     auto* interval = addButton(page, tr("Set the interval\u2026"));
     auto* checkpoint = addButton(page, tr("Checkpoint now"));
     changing_.append({move, interval, checkpoint});
@@ -261,7 +261,7 @@ void InspectorPanel::buildNodePage()
     };
     add(tr("Drain\u2026"), &InspectorPanel::drainRequested);
     cordon_ = add(tr("Cordon"), &InspectorPanel::cordonRequested);
-    kill_ = add(tr("Kill node (drill)\u2026"), &InspectorPanel::killRequested);
+    kill_ = add(tr("Kill (drill)\u2026"), &InspectorPanel::killRequested);
     kill_->setProperty("role", QStringLiteral("danger"));
 }
 
@@ -366,7 +366,7 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
     setLead(shardPage_, live ? loadClassText(shard.loadClass) : sightShardText(bridge_.sight()),
             t.textSoft);
     setText(shardPage_.big, live ? formatPercent(shard.predicted) : unknownText());
-    setText(shardPage_.bigNote, tr("of a node, predicted"));
+    setText(shardPage_.bigNote, withMachineWords(*bridge_.newest(), tr("of a node, predicted")));
     const auto& last = shard.lastCheckpoint;
     const bool has = shard.hasCheckpoint;
     const QString kind = last.kind == CheckpointKind::kFull ? tr("full") : tr("delta");
@@ -398,11 +398,12 @@ void InspectorPanel::showShard(const ShardSnapshot& shard)
                                    [](const OperatorSnapshot& one) { return one.timed; });
     if (shardPage_.form->isRowVisible(kClosingRow) != timed)
         shardPage_.form->setRowVisible(kClosingRow, timed);
-    setText(shardPage_.answer,
-            placeOfShard(shard, *bridge_.wholeSnapshot())
-                + (live ? answerOf(shard, *bridge_.wholeSnapshot())
-                        : tr("No engine is running: the next start replays about %1 records.")
-                              .arg(formatCount(shard.bufferedRecords))));
+    setText(
+        shardPage_.answer,
+        placeOfShard(shard, *bridge_.wholeSnapshot())
+            + (live ? withMachineWords(*bridge_.newest(), answerOf(shard, *bridge_.wholeSnapshot()))
+                    : tr("No engine is running: the next start replays about %1 records.")
+                          .arg(formatCount(shard.bufferedRecords))));
     band_->setVisible(live);
     if (live) band_->setScene(secondsScene(bridge_, {.shard = shard.id}));
 }
@@ -414,7 +415,7 @@ void InspectorPanel::showSeveral(const ClusterSnapshot& snapshot)
     const auto measured = [live](const QString& text) { return live ? text : unknownText(); };
     setText(severalPage_.title, tr("%1 shards").arg(sums.shards));
     setText(severalPage_.big, measured(formatPercent(sums.load)));
-    setText(severalPage_.bigNote, tr("of a node, in total"));
+    setText(severalPage_.bigNote, withMachineWords(*bridge_.newest(), tr("of a node, in total")));
     const QStringList values = {
         measured(formatPercent(sums.predicted)),
         measured(tr("%1, %2").arg(formatRate(sums.recordsPerSecond),
@@ -464,7 +465,9 @@ void InspectorPanel::showNode(const NodeSnapshot& node)
     };
     for (qsizetype i = 0; i < values.size(); ++i)
         setText(nodePage_.values[i], values[i]);
-    setText(nodePage_.answer, live ? answerOf(node, *bridge_.wholeSnapshot()) : QString());
+    setText(nodePage_.answer,
+            live ? withMachineWords(*bridge_.newest(), answerOf(node, *bridge_.wholeSnapshot()))
+                 : QString());
     nodeBand_->setVisible(live);
     if (live) nodeBand_->setScene(secondsScene(bridge_, {.node = node.id}));
     if (kill_ == nullptr) return;

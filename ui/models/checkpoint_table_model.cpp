@@ -48,7 +48,8 @@ QVector<std::pair<QString, QString>> checkpointFacts(const CheckpointInfo& info,
     };
     const auto shard = std::ranges::find(newest.shards, info.shard, &ShardSnapshot::id);
     if (shard != newest.shards.end() && !newest.stages.empty())
-        facts.insert(2, {QObject::tr("Stage"), stageNamesOf(newest).value(shard->stage)});
+        facts.insert(2,
+                     {QObject::tr("Stage"), stageNamesAt(newest, info.wallMs).value(shard->stage)});
     return facts;
 }
 

@@ -178,7 +178,7 @@ QVariant ShardTableModel::headerData(int section, Qt::Orientation orientation, i
         case kShard:
             return tr("Shard");
         case kNode:
-            return tr("Node");
+            return tr("Runs on");
         case kStage:
             return tr("Stage");
         case kState:

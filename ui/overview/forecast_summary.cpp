@@ -1,6 +1,7 @@
 #include "ui/overview/forecast_summary.h"
 
 #include "ui/bridge/future_texts.h"
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/unit_wrap.h"
 #include "ui/widgets/figure_label.h"
@@ -40,9 +41,9 @@ void ForecastSummary::refresh(const EngineBridge& bridge)
     const bool present = bridge.live() && !bridge.rewound();
     const bool running =
         present && now.state != EngineState::kDone && now.state != EngineState::kFailed;
-    next_->setText(running ? keepUnits(nextExpectedText(now))
+    next_->setText(running ? keepUnits(withMachineWords(now, nextExpectedText(now)))
                            : tr("Shown for a running job, in the live view."));
-    saved_->setText(present ? keepUnits(savedText(now)) : unknownText());
+    saved_->setText(present ? keepUnits(withMachineWords(now, savedText(now))) : unknownText());
 }
 
 }  // namespace foreshard::ui

@@ -210,7 +210,7 @@ std::vector<PipelineNode> sourceNodes(const ClusterSnapshot& snapshot, const Job
         card.figures.clear();
         if (moment == StageMoment::kNow && snapshot.stages.front().countsWaiting) {
             card.figures = {
-                {QObject::tr("In/s"), formatNumber(std::round(tables[i].recordsPerSecond))}};
+                {QObject::tr("Read/s"), formatNumber(std::round(tables[i].recordsPerSecond))}};
             nodes[i].output.flowing = tables[i].recordsPerSecond > 0;
         }
         if (i < lines.size() && lines[i].title == card.title) addAccount(lines[i], card.figures);

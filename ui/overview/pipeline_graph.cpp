@@ -4,6 +4,7 @@
 
 #include <QEvent>
 #include <QPainter>
+#include <QResizeEvent>
 #include <QScrollBar>
 
 #include <algorithm>
@@ -15,6 +16,8 @@ namespace {
 
 constexpr int kColumnGapMin = 20;
 constexpr int kStageWidthMin = 148;
+constexpr int kCompactStageWidthMin = 104;
+constexpr int kGraphHeightMax = 330;
 constexpr int kArrowLength = space::kInCard;
 
 void curveTo(QPainterPath& path, QPointF end)
@@ -38,6 +41,7 @@ PipelineGraph::PipelineGraph(const Theme& theme, QWidget* parent)
 
 void PipelineGraph::setNodes(std::vector<PipelineNode> nodes)
 {
+    if (nodes.size() != nodes_.size()) compact_ = false;
     nodes_ = std::move(nodes);
     while (cards_.size() < nodes_.size()) {
         StageCard* card = cards_.emplace_back(new StageCard(theme_, widget()));
@@ -57,6 +61,7 @@ void PipelineGraph::setNodes(std::vector<PipelineNode> nodes)
 void PipelineGraph::resizeEvent(QResizeEvent* event)
 {
     QScrollArea::resizeEvent(event);
+    if (event->size().width() > event->oldSize().width() + 2 * kColumnGapMin) compact_ = false;
     arrange();
 }
 
@@ -65,7 +70,15 @@ void PipelineGraph::arrange()
     if (nodes_.empty()) return;
     const int columns = std::ranges::max_element(nodes_, {}, &PipelineNode::column)->column + 1;
     const int gap = std::max(kColumnGapMin, width() / columns / 9);
-    const int cardWidth = std::max(kStageWidthMin, (width() + gap) / columns - gap);
+    const int share = (width() + gap) / columns - gap;
+    for (StageCard* card : cards_)
+        card->setCompact(compact_);
+    if (!compact_ && (share < kStageWidthMin || placeCards(share, gap) > kGraphHeightMax)) {
+        compact_ = true;
+        for (StageCard* card : cards_)
+            card->setCompact(true);
+    }
+    const int cardWidth = std::max(kCompactStageWidthMin, share);
     widget()->resize(columns * (cardWidth + gap) - gap,
                      routeLinks(placeCards(cardWidth, gap), gap));
     const int bar = widget()->width() > width() ? horizontalScrollBar()->sizeHint().height() : 0;

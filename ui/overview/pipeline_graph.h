@@ -1,6 +1,7 @@
 #pragma once
 // PipelineGraph draws the stages of a SQL job from left to right, each after those that feed it.
-// It takes the height that its cards need, and scrolls sideways if they do not fit.
+// It takes the height that its cards need. The cards of a large graph are compact, and it scrolls
+// sideways only if even those do not fit.
 #include "ui/overview/stage_card.h"
 
 #include <QPainterPath>
@@ -39,6 +40,7 @@ private:
     std::vector<PipelineNode> nodes_;
     std::vector<StageCard*> cards_;
     std::vector<Link> links_;
+    bool compact_ = false;  // stays until the width or the stages change, so that cards rest
 };
 
 }  // namespace foreshard::ui

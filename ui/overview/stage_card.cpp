@@ -7,6 +7,7 @@
 #include <QTextLayout>
 
 #include <algorithm>
+#include <utility>
 
 namespace foreshard::ui {
 namespace {
@@ -36,13 +37,21 @@ QStringList wrappedLines(const QStringList& paragraphs, const QFont& font, int c
     return lines;
 }
 
-// Narrow cards, and those of a trace, have little room.
-QFont cardTitleFont(const Theme& theme, const JobStage& stage, int cardWidth)
+JobStage compacted(JobStage stage)
 {
-    QFont font = theme.title();
-    if (cardWidth < 3 * space::kCardWidth / 2 || stage.view.isEmpty())
-        font.setPointSizeF(theme.body().pointSizeF());
-    return font;
+    stage.details.clear();
+    if (stage.failed) stage.details << stage.state;
+    stage.state.clear();
+    const std::vector<StageFigure> all = std::exchange(stage.figures, {});
+    for (const StageFigure& figure : all) {
+        if (figure.warning)
+            stage.figures.push_back({{}, figure.label, true});
+        else if (figure.label == QObject::tr("In/s") || figure.label == QObject::tr("Read/s"))
+            stage.figures.push_back({{}, figure.value + QStringLiteral("/s")});
+        else if (figure.label == QObject::tr("Time") || figure.label == QObject::tr("SQL"))
+            stage.figures.push_back({{}, figure.value});
+    }
+    return stage;
 }
 
 }  // namespace
@@ -56,12 +65,30 @@ StageCard::StageCard(const Theme& theme, QWidget* parent) : QAbstractButton(pare
 
 void StageCard::setStage(const JobStage& stage)
 {
-    if (stage == stage_) return;
-    stage_ = stage;
+    if (stage == whole_) return;
+    whole_ = stage;
+    stage_ = compact_ ? compacted(stage) : stage;
     setAccessibleName(stage.title);
     setAccessibleDescription(stageText(stage));
-    setToolTip(tipCell(stage.details.join(QStringLiteral(", "))));
+    setToolTip(tipCell(stageText(stage).replace(u'\n', QStringLiteral(", "))));
     update();
+}
+
+void StageCard::setCompact(bool compact)
+{
+    if (std::exchange(compact_, compact) == compact) return;
+    stage_ = compact ? compacted(whole_) : whole_;
+    update();
+}
+
+// Narrow cards, and those of a trace, have little room.
+QFont StageCard::titleFont(int width) const
+{
+    QFont font = theme_.title();
+    if (width < 3 * space::kCardWidth / 2 || stage_.view.isEmpty())
+        font.setPointSizeF(theme_.body().pointSizeF());
+    if (compact_) font.setPointSizeF(theme_.label().pointSizeF());
+    return font;
 }
 
 int StageCard::headHeight(int width) const
@@ -70,25 +97,25 @@ int StageCard::headHeight(int width) const
         return static_cast<int>(wrappedLines(texts, font, width).size())
                * QFontMetrics(font).height();
     };
-    return space::kInCard + heightOf({stage_.title}, cardTitleFont(theme_, stage_, width))
+    return space::kInCard + heightOf({stage_.title}, titleFont(width))
            + heightOf(stage_.details, theme_.label());
 }
 
 std::vector<QRect> StageCard::figureRects(int width) const
 {
     const QFontMetrics labels(theme_.label());
-    const QFontMetrics values(theme_.body());
+    const QFontMetrics values(compact_ ? theme_.label() : theme_.body());
     std::vector<QRect> rects;
-    QPoint next(kCardPadding, headHeight(width) + space::kInCard);
+    QPoint next(kCardPadding, headHeight(width) + (compact_ ? 0 : space::kInCard));
     for (const StageFigure& figure : stage_.figures) {
         const QSize size(std::max(labels.horizontalAdvance(figure.label),
                                   values.horizontalAdvance(shownValue(figure)))
                              + 1,
-                         labels.height() + values.height());
+                         (compact_ ? 0 : labels.height()) + values.height());
         if (next.x() > kCardPadding && next.x() + size.width() > width - kCardPadding)
-            next = {kCardPadding, next.y() + size.height() + space::kUnit};
+            next = {kCardPadding, next.y() + size.height() + (compact_ ? 0 : space::kUnit)};
         rects.emplace_back(next, size);
-        next.rx() += size.width() + space::kAroundPanel;
+        next.rx() += size.width() + (compact_ ? space::kInCard : space::kAroundPanel);
     }
     return rects;
 }
@@ -112,7 +139,7 @@ void StageCard::paintHead(QPainter& painter) const
             room = line.width() - painter.fontMetrics().horizontalAdvance(text) - space::kInCard;
         }
     };
-    painter.setFont(cardTitleFont(theme_, stage_, width()));
+    painter.setFont(titleFont(width()));
     painter.setPen(tokens.text);
     write({stage_.title});
     const QString state = stage_.failed ? QStringLiteral("\u2715 ") + stage_.state : stage_.state;
@@ -158,7 +185,7 @@ void StageCard::paintEvent(QPaintEvent*)
         painter.setFont(theme_.label());
         painter.setPen(tokens.textSoft);
         painter.drawText(rects[i], Qt::AlignTop, figure.label);
-        painter.setFont(theme_.body());
+        painter.setFont(compact_ ? theme_.label() : theme_.body());
         const bool isLink = stage_.line != 0 && i + 1 == rects.size();
         painter.setPen(isLink ? tokens.accent : figure.warning ? tokens.loadMedium : tokens.text);
         painter.drawText(rects[i], Qt::AlignBottom, shownValue(figure));

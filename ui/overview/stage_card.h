@@ -16,7 +16,9 @@ public:
     StageCard(const Theme& theme, QWidget* parent);
 
     void setStage(const JobStage& stage);
-    const JobStage& stage() const { return stage_; }
+    // A compact card has only its title, its rate, its time, warnings and the link to its SQL.
+    void setCompact(bool compact);
+    const JobStage& stage() const { return whole_; }
     // Texts and figures wrap into further rows instead of being cut.
     int heightForWidth(int width) const override;
 
@@ -28,12 +30,15 @@ protected:
     void paintEvent(QPaintEvent* event) override;
 
 private:
+    QFont titleFont(int width) const;
     int headHeight(int width) const;
     std::vector<QRect> figureRects(int width) const;
     void paintHead(QPainter& painter) const;
 
     const Theme& theme_;
-    JobStage stage_;
+    JobStage whole_;
+    JobStage stage_;  // as drawn
+    bool compact_ = false;
 };
 
 }  // namespace foreshard::ui

@@ -140,8 +140,11 @@ QString formatUptime(double seconds)
 QString formatInterval(std::uint32_t millis)
 {
     if (millis == 0) return unknownText();
-    if (millis >= 1000 && millis % 1000 == 0) return QStringLiteral("%1 s").arg(millis / 1000);
-    return formatCount(millis) + QStringLiteral(" ms");
+    if (millis < 1000) return QStringLiteral("%1 ms").arg(millis);
+    if (millis < 9950 && millis % 1000 != 0)
+        return decimal(millis / 1000.0, 1) + QStringLiteral(" s");
+    if (millis < 120'000) return QStringLiteral("%1 s").arg((millis + 500) / 1000);
+    return formatNumber(std::round(millis / 6000.0) / 10) + QStringLiteral(" min");
 }
 
 QString formatAge(std::int64_t millis)

@@ -37,9 +37,6 @@ QToolButton[role="part"]:disabled, QToolButton[role="part-high"]:disabled,
 QToolButton[role="part-failed"]:disabled { color: @textFaint; }
 QToolButton[role="link"] { color: @accent; padding: 0 2px; border: 2px solid transparent; }
 QToolButton[role="link"]:focus { border-color: @accent; }
-QStatusBar { background: @surface0; border-top: 1px solid @line; }
-QStatusBar::item { border: 0; }
-QStatusBar QLabel { color: @textSoft; padding: 2px 8px; }
 QDockWidget { titlebar-close-icon: url(:/icons/close-@scheme.svg); titlebar-normal-icon: none; }
 QDockWidget::close-button { subcontrol-position: right center; right: 8px; }
 QDockWidget::title { background: @surface1; padding: 8px 16px; text-align: left;

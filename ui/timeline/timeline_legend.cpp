@@ -62,7 +62,7 @@ std::vector<Item> items(bool statusKnown)
     if (statusKnown) all = statusItems();
     all.push_back(barItem(QObject::tr("tall: full"), 14));
     all.push_back(barItem(QObject::tr("short: delta"), 8));
-    all.push_back({QObject::tr("interval (scale: 50 ms to 10 s)"),
+    all.push_back({QObject::tr("interval (scale: 50 ms to 10 min)"),
                    [](QPainter& painter, double left, double bottom, const Tokens& tokens) {
                        painter.fillRect(QRectF{left, bottom - 4, 7, 1}, tokens.loadLow);
                        painter.fillRect(QRectF{left + 7, bottom - 11, 1, 8}, tokens.loadLow);

@@ -19,7 +19,7 @@ constexpr double kFullShare = 0.66;  // of a lane's height
 constexpr double kDeltaShare = 0.36;
 constexpr double kTickPixels = 110;
 constexpr double kIntervalBottomMs = 50;
-constexpr double kIntervalTopMs = 10'000;
+constexpr double kIntervalTopMs = 600'000;
 constexpr double kMarkRow = timeline_size::kRuler - timeline_size::kTimes;
 constexpr double kLaneGap = 4;
 constexpr double kRecoveryPixels = 3;  // at least
@@ -80,6 +80,15 @@ void drawElided(QPainter& painter, const QRectF& box, QString text)
                      painter.fontMetrics().elidedText(text, Qt::ElideMiddle, qRound(box.width())));
 }
 
+void drawLaneFigures(QPainter& painter, const QRectF& row, const QString& forecast,
+                     const QString& replay)
+{
+    QRectF cell(timeline_size::kNameColumns - 8, row.top(), timeline_size::kFigure, row.height());
+    painter.drawText(cell, Qt::AlignRight | Qt::AlignVCenter, forecast);
+    cell.translate(timeline_size::kFigure, 0);
+    painter.drawText(cell, Qt::AlignRight | Qt::AlignVCenter | Qt::TextDontClip, replay);
+}
+
 double barHeight(bool full, const QRectF& lane)
 {
     return std::round(lane.height() * (full ? kFullShare : kDeltaShare));
@@ -96,7 +105,7 @@ TimelinePainter::TimelinePainter(const Theme& theme, const TimelineScene& scene,
       state_(state),
       labelFont_(theme.label()),
       monoFont_(theme.mono()),
-      stages_(stageNamesOf(*state.newest)),
+      stages_(stageNamesAt(*state.newest, std::llround(time.endMs()))),
       ticks_(rulerTicks(time))
 {
 }
@@ -182,11 +191,21 @@ void TimelinePainter::paintLane(QPainter& painter, const TimelineLane& lane, con
     const QRectF box{strip().left(), row.top(), strip().width(), row.height() - 1};
     painter.save();
     painter.setClipRect(box, Qt::IntersectClip);
+    if (lane.bufferedRecords > 0 && state_.live && state_.sight == EngineSight::kLive) {
+        QRectF replayed = box.adjusted(0, box.height() - kLaneGap, 0, -1);
+        if (!lane.bars.empty())
+            replayed.setLeft(box.left() + std::max(0.0, time_.toX(barStartMs(lane.bars.back()))));
+        replayed.setRight(box.left() + time_.toX(scene_.lastMs()));
+        painter.fillRect(replayed, faded(tokens_.predicted, 0.6F));
+    }
     paintBars(painter, lane, box);
     paintSteps(painter, lane, box);
     paintRecoveries(painter, lane, box);
     painter.restore();
-    paintLabel(painter, lane, {0, row.top(), strip().left(), row.height() - 1});
+    paintLabel(painter, lane, {0, row.top(), timeline_size::kNameColumns, row.height() - 1});
+    if (state_.sight != EngineSight::kLive || !lane.state) return;
+    painter.setPen(tokens_.textSoft);
+    drawLaneFigures(painter, row, formatPercent(lane.predicted), formatCount(lane.bufferedRecords));
 }
 
 void TimelinePainter::paintHeadline(QPainter& painter, const TimelineRow& head, const QRectF& row)
@@ -304,7 +323,8 @@ void TimelinePainter::paintBars(QPainter& painter, const TimelineLane& lane, con
     const double bottom = box.bottom() - kLaneGap;
     const QColor ink = deletedBarInk(tokens_);
     for (const TimelineBox& bar : boxes_) {
-        const double height = barHeight(bar.full, box);
+        // Checkpoints that are too close to tell apart form a low band, which hides no line.
+        const double height = bar.bars > 1 ? barHeight(false, box) / 2 : barHeight(bar.full, box);
         const double x0 = box.left() + bar.x0;
         if (bar.xMid <= bar.x0 && bar.x1 - bar.x0 <= 1) {  // too narrow for phases
             painter.fillRect(QRectF{x0, bottom - height, 1, height}, ink);
@@ -499,7 +519,7 @@ void TimelinePainter::paintRuler(QPainter& painter)
     const QRectF area = strip();
     painter.setFont(labelFont_);
     painter.setPen(tokens_.textSoft);
-    const QRectF titles{58, area.top() - 20, area.left() - 66, 20};
+    const QRectF titles{58, area.top() - 20, timeline_size::kNameColumns - 66, 20};
     const LaneNote note = laneNoteOf(state_);
     painter.drawText(QRectF{0, titles.top(), 48, 20}, Qt::AlignRight | Qt::AlignVCenter,
                      QObject::tr("Shard"));
@@ -508,6 +528,7 @@ void TimelinePainter::paintRuler(QPainter& painter)
                : note == LaneNote::kMachine ? QObject::tr("Machine")
                                             : QObject::tr("Load"));
     painter.drawText(titles, Qt::AlignRight | Qt::AlignVCenter, QObject::tr("Interval"));
+    drawLaneFigures(painter, titles, QObject::tr("Forecast"), QObject::tr("Replay"));
     painter.drawText(QRectF{8, timeline_size::kTimes, area.left() - 16, 36}, Qt::TextWordWrap,
                      QObject::tr("Failures, elections, moves, savepoints and versions"));
     painter.save();

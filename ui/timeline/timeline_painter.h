@@ -22,7 +22,9 @@ class QPainter;
 namespace foreshard::ui {
 
 namespace timeline_size {
-inline constexpr int kLabels = 230;
+inline constexpr int kNameColumns = 230;  // the columns up to the interval
+inline constexpr int kFigure = 62;        // the forecast and the replay each
+inline constexpr int kLabels = kNameColumns + 2 * kFigure;
 inline constexpr int kTimes = 26;
 inline constexpr int kRuler = kTimes + PlacedMark::kLines * MarkRow::kLineHeight + 2;
 inline constexpr int kLaneMin = 26;

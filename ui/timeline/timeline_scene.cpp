@@ -130,6 +130,8 @@ void TimelineScene::observeShards(const SnapshotHistory& history, const ClusterS
         own.loadClass = shard.loadClass;
         own.state = shard.state;
         own.intervalMs = shard.intervalMs;
+        own.predicted = shard.predicted;
+        own.bufferedRecords = shard.bufferedRecords;
         const auto& samples = history.samples(shard.id);
         // The history thins its samples, so starting over bounds the steps at any time range.
         if (own.steps.size() > samples.size() + samples.size() / 2) own.steps.clear();

@@ -39,6 +39,8 @@ struct TimelineLane {
     LoadClass loadClass = LoadClass::kLow;
     std::optional<ShardState> state;           // nothing: there is no such shard at that moment
     std::uint32_t intervalMs = 0;              // in force now
+    Ppm predicted = 0;
+    std::uint64_t bufferedRecords = 0;         // that a failure would replay now
     std::vector<CheckpointInfo> bars;          // by time
     std::vector<IntervalStep> steps;           // by time; only changes, of interval or class
     std::vector<MoveSnapshot> moves;           // by start; a plan appears once, in its newest phase

@@ -17,6 +17,11 @@ WelcomePage::WelcomePage(const Theme& theme, const QList<QAction*>& ways, QWidge
     auto* title = new QLabel(tr("Welcome to Foreshard"), this);
     title->setFont(theme.number());
     column->addWidget(title);
+    QLabel* about = makeNote({}, this);
+    showNote(*about, tr("Foreshard runs SQL on streams, exactly once. It divides a job into "
+                        "shards, forecasts their load, and gives each one the checkpoint interval "
+                        "that it needs to recover in time."));
+    column->addWidget(about);
     for (QAction* way : ways) {
         if (!way->isVisible()) continue;
         QPushButton* button = makeActionButton(way, this);

@@ -14,8 +14,10 @@
 #include <QFileDialog>
 #include <QLabel>
 #include <QPushButton>
+#include <QRegularExpression>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace foreshard::ui {
@@ -36,6 +38,12 @@ std::vector<const ShardSnapshot*> busiest(const ClusterSnapshot& snapshot)
     std::sort(shards.begin(), shards.end(),
               [&](const auto* a, const auto* b) { return records(a) > records(b); });
     return shards;
+}
+
+QString withoutTimes(const Bytes& key)
+{
+    static const QRegularExpression kTime(QStringLiteral(R"(\d{4}-\d\d-\d\d[ T][\d:.]+Z?)"));
+    return plainText(key).remove(kTime);
 }
 
 QStringList busyRow(const ShardSnapshot& shard, const QString& owner)
@@ -205,11 +213,11 @@ void CorrelationStart::refresh()
     busy_ = recent_;
     for (const Bytes& key : recent_)
         rows.push_back({plainText(key), {}, tr("recent search")});
+    std::set<QString> listed;
     for (const ShardSnapshot* shard : busiest(*snapshot)) {
         if (rows.size() == kListedShardsMax) break;
-        // Before a shuffle, a key may be hot in every partition.
-        if (std::count(busy_.begin() + std::ssize(recent_), busy_.end(), shard->hottestKey) > 0)
-            continue;
+        // A key may be hot in every window, and before a shuffle in every partition.
+        if (!listed.insert(withoutTimes(shard->hottestKey)).second) continue;
         rows.push_back(busyRow(*shard, shardName(*snapshot, shard->id)));
         busy_.push_back(shard->hottestKey);
     }

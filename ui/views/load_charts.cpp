@@ -102,7 +102,7 @@ void LoadChartsView::buildHeader()
     header_ = new QWidget{this};
     choice_.shown = new QComboBox{header_};
     choice_.shown->setMinimumWidth(160);
-    choice_.shown->setAccessibleName(tr("Shard or node shown"));
+    choice_.shown->setAccessibleName(tr("Shown in the chart"));
     tableButton_ = new QToolButton{header_};
     tableButton_->setCheckable(true);
     tableButton_->setText(tr("Show as table"));
@@ -148,8 +148,8 @@ void LoadChartsView::buildPanels()
         new LoadChartsPanel{theme_, {}, {{Ink::kActual, false}, {Ink::kPredicted, true}}, page};
     panels_.interval =
         new LoadChartsPanel{theme_, tr("Checkpoint interval, ms"), {{Ink::kActual, false}}, page};
-    panels_.job = new LoadChartsPanel{
-        theme_, tr("Load of the job, % of a node"), {{Ink::kActual, false}}, page};
+    panels_.job =
+        new LoadChartsPanel{theme_, tr("Load of the job, %"), {{Ink::kActual, false}}, page};
     panels_.chosen = new LoadChartsPanel{theme_,
                                          {},
                                          {{Ink::kActual, false},
@@ -330,8 +330,7 @@ void LoadChartsView::drawShard()
     showOutlook(*panels_.load,
                 {shardFuture(*bridge_.newest(), shard_), oneNodeCapacity(*panels_.load), actions},
                 std::max(highestOf(actual), highestOf(p90)));
-    panels_.load->setTitle(
-        tr("Load of %1, % of a node").arg(shardName(*bridge_.newest(), shard_)));
+    panels_.load->setTitle(tr("Load of %1, %").arg(shardName(*bridge_.newest(), shard_)));
     panels_.load->setLine(0, actual);
     panels_.load->setLine(1, line([](const LoadSample& one) { return percentOf(one.predicted); }));
     panels_.load->setLimit(0);

@@ -12,6 +12,9 @@
 #include "ui/theme/formatting.h"
 #include "ui/views/load_charts_panel.h"
 
+#include <QTabBar>
+#include <QToolButton>
+
 #include <algorithm>
 #include <utility>
 
@@ -68,8 +71,14 @@ OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     column->addWidget(new WaitingNotice(bridge_, page));
     column->addWidget(graph_);
     column->addWidget(pipeline_);
-    column->addLayout(row, 4);
-    column->addWidget(new LiveTail(bridge_, theme, page), 5);
+    summary_ = new QWidget(page);
+    auto* below = new QVBoxLayout(summary_);
+    below->setContentsMargins(0, 0, 0, 0);
+    below->setSpacing(space::kBetweenCards);
+    below->addLayout(row, 4);
+    below->addWidget(new LiveTail(bridge_, theme, summary_), 5);
+    column->addWidget(summary_, 1);
+    column->addWidget(details_ = buildDetails(), 1);
     connect(graph_, &JobGraph::viewWanted, this,
             [this](const QString& name) { Q_EMIT jumpWanted({.page = name}); });
     connect(pipeline_, &PipelineGraph::viewWanted, this,
@@ -84,6 +93,33 @@ OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* pa
     connect(&bridge_, &EngineBridge::figuresChanged, this, &OverviewView::refresh);
     connect(&bridge_, &EngineBridge::linkChanged, this, &OverviewView::refresh);
     connect(&theme, &Theme::changed, this, &OverviewView::refresh);
+}
+
+QTabWidget* OverviewView::buildDetails()
+{
+    auto* details = new QTabWidget(widget());
+    details->setAccessibleName(tr("Details"));
+    details->tabBar()->setAccessibleName(details->accessibleName());
+    details->tabBar()->setProperty("role", QStringLiteral("page"));
+    details->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Ignored);
+    details->setMinimumHeight(18 * space::kRowHeight);
+    auto* close = new QToolButton(details);
+    close->setText(tr("Close"));
+    close->setProperty("role", QStringLiteral("link"));
+    connect(close, &QToolButton::clicked, this, [this] { showDetail(-1); });
+    details->setCornerWidget(close);
+    details->hide();
+    return details;
+}
+
+void OverviewView::showDetail(int index)
+{
+    summary_->setVisible(index < 0);
+    details_->setVisible(index >= 0);
+    if (index < 0) return;
+    details_->setCurrentIndex(index);
+    // The page has its new height only after the layout has run.
+    QTimer::singleShot(0, this, [this] { ensureWidgetVisible(details_, 0, 0); });
 }
 
 LoadChartsPanel* OverviewView::addChart(const Theme& theme, const QString& title)
@@ -174,7 +210,11 @@ void OverviewView::drawCharts()
     const ClusterSample* sample = known && outageAt(bridge_.history().outages(), at) == nullptr
                                       ? sampleAt(samples, at)
                                       : nullptr;
-    const QString rate = sample != nullptr ? formatRate(sample->recordsPerSecond) : unknownText();
+    // Without a cursor, the rate is the header's.
+    const QString rate = sample == nullptr
+                             ? unknownText()
+                             : formatRate(cursorMs_ > 0 ? sample->recordsPerSecond
+                                                        : bridge_.snapshot()->recordsPerSecond);
     const SourceSnapshot& source = bridge_.snapshot()->source;
     const bool isBlind = cursorMs_ == 0 && !source.problem.empty() && !source.end;
     const QString lag = sample != nullptr && sample->flow.measured && !isBlind

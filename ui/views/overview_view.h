@@ -6,6 +6,7 @@
 #include "ui/theme/theme.h"
 
 #include <QScrollArea>
+#include <QTabWidget>
 
 namespace foreshard::ui {
 
@@ -24,6 +25,10 @@ public:
 
     // Borrows the window's alerts.
     void watch(const AlertWatch& alerts);
+    // A detail takes the place of everything below the graph. A negative index closes it.
+    void addDetail(QWidget* view, const QString& title) { details_->addTab(view, title); }
+    void showDetail(int index);
+    const QTabWidget& details() const { return *details_; }
 
 Q_SIGNALS:
     void jumpWanted(const foreshard::ui::Target& target);
@@ -34,6 +39,7 @@ protected:
 
 private:
     LoadChartsPanel* addChart(const Theme& theme, const QString& title);
+    QTabWidget* buildDetails();
     void refresh();
     void showGraph();
     void readStoredOperators();
@@ -44,6 +50,8 @@ private:
     DiagnosisBanner* banner_ = nullptr;
     JobGraph* graph_ = nullptr;
     PipelineGraph* pipeline_ = nullptr;  // shown instead for a SQL job
+    QWidget* summary_ = nullptr;
+    QTabWidget* details_ = nullptr;
     LoadChartsPanel* rate_ = nullptr;
     LoadChartsPanel* lag_ = nullptr;
     ForecastSummary* forecast_ = nullptr;

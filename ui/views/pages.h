@@ -13,10 +13,17 @@ class QWidget;
 
 namespace foreshard::ui {
 
+enum class ViewPlace : std::uint8_t {
+    kTab,
+    kTabWhileShown,
+    kBelowGraph  // on the Overview; these views come last
+};
+
 struct PageView {
     QString name;  // for --view
     QString title;
     QWidget* (*make)(EngineBridge& bridge, const Theme& theme, QWidget* parent) = nullptr;
+    ViewPlace place = ViewPlace::kTab;
 };
 
 struct Page {

@@ -109,6 +109,9 @@ QString ForecastPainter::axisLabel(Ppm value) const
 {
     if (scene_.ratePerValue > 0) return formatNumber(value * scene_.ratePerValue);
     if (detail_ != ForecastDetail::kFull || step_ < kOneNode) return formatPercent(value);
+    if (scene_.countsMachines)
+        return value == kOneNode ? QObject::tr("1 machine")
+                                 : QObject::tr("%1 machines").arg(value / kOneNode);
     return value == kOneNode ? QObject::tr("1 node")
                              : QObject::tr("%1 nodes").arg(value / kOneNode);
 }
@@ -121,7 +124,7 @@ int ForecastPainter::placeLegend()
                {QObject::tr("Forecast"), tokens_.predicted, Qt::DashLine}};
     if (scene_.future.empty() && scene_.earlier.empty()) legend_.pop_back();
     if (capacityFits_ && !scene_.capacity.empty()) {
-        legend_.push_back({QObject::tr("Nodes"), tokens_.accent, Qt::SolidLine});
+        legend_.push_back({QObject::tr("Capacity"), tokens_.accent, Qt::SolidLine});
         if (!scene_.reactive.empty()) {
             const QString area = QStringLiteral("\u25A0 ");
             legend_.push_back({QObject::tr("Reactive scaling"), tokens_.textSoft, Qt::DashLine});
@@ -224,7 +227,7 @@ void ForecastPainter::paintAxes(QPainter& painter) const
     }
     if (scene_.ratePerValue <= 0 && (!full || step_ < kOneNode))
         painter.drawText(QRectF(0, 0, size_.width(), row), Qt::AlignVCenter,
-                         QObject::tr("Load, in % of a node"));
+                         QObject::tr("Load, in %"));
     const auto label = [&](std::int64_t atMs, const QString& text) {
         const double width = metrics_.horizontalAdvance(text) + 2;
         const QRectF box(xOf(atMs) - width / 2, plot_.bottom() + 2, width, row);

@@ -57,6 +57,7 @@ struct ForecastScene {
     SceneLine reactive;
     std::vector<ForecastMark> marks;
     std::vector<Outage> outages;
+    bool countsMachines = false;  // instead of the nodes of one process
 };
 
 // The whole job if both are empty.

@@ -7,4 +7,5 @@ fs_add_module(ui_window
         status_panels.cpp time_strip.cpp console_actions.cpp
         navigation_bar.cpp page_links.cpp page_stack.cpp partition_filter.cpp state_bar.cpp
         window_menus.cpp window_news.cpp window_settings.cpp survivor_panel.cpp
+        sample_guide.cpp sample_texts.cpp
     DEPENDS fs_ui_inspector fs_ui_tree fs_ui_views Qt6::DBus)

@@ -64,7 +64,7 @@ ClusterWindow::ClusterWindow(Theme& theme, bool readOnly)
       navigation_(new QStackedWidget(this)),
       views_(new QStackedWidget(this)),
       welcome_(new WelcomePage(
-          theme, {actions_.newCluster, actions_.newJob, actions_.connectTo, actions_.demo}, views_))
+          theme, {actions_.demo, actions_.newJob, actions_.newCluster, actions_.connectTo}, views_))
 {
     setWindowIcon(applicationIcon());
     resize(1280, 800);

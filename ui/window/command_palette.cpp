@@ -30,8 +30,8 @@ CommandPalette::CommandPalette(QWidget* parent) : QFrame(parent)
     column->setContentsMargins(space::kInCard, space::kInCard, space::kInCard, space::kInCard);
     column->setSpacing(space::kInCard);
     field_ = new QLineEdit(this);
-    field_->setPlaceholderText(tr("Find a command, a shard, a node, a time or a key"));
-    field_->setAccessibleName(tr("Find a command, a shard, a node, a time or a key"));
+    field_->setPlaceholderText(tr("Find a command, a shard, a machine, a time or a key"));
+    field_->setAccessibleName(tr("Find a command, a shard, a machine, a time or a key"));
     field_->installEventFilter(this);
     list_ = new QListWidget(this);
     list_->setFocusPolicy(Qt::NoFocus);

@@ -47,16 +47,17 @@ Drawer::Drawer(EngineBridge& bridge, AlertWatch& alerts, const Theme& theme, QWi
     wrapColumns(*table_, {1, 2});
     table_->setFixedHeight(kRowsShown * space::kRowHeight + 4);
     table_->setToolTip(tr("Enter or click jumps to that time and object"));
-    auto* bar = new QHBoxLayout;
-    bar->addWidget(tabs_, 1);
+    bar_ = new QHBoxLayout;
+    bar_->setSpacing(space::kInCard);
+    bar_->addWidget(tabs_, 0, Qt::AlignLeft | Qt::AlignVCenter);
     acts_ = new QWidget(this);
     buildActs(acts_);
-    bar->addWidget(acts_);
     showTable(false);
     auto* column = new QVBoxLayout(this);
     column->setContentsMargins(space::kInCard, 0, space::kInCard, 0);
     column->setSpacing(0);
-    column->addLayout(bar);
+    column->addLayout(bar_);
+    column->addWidget(acts_, 0, Qt::AlignRight);
     column->addWidget(table_);
     const auto jump = [this](const QModelIndex& row) {
         const auto at = static_cast<std::size_t>(row.row());
@@ -67,6 +68,8 @@ Drawer::Drawer(EngineBridge& bridge, AlertWatch& alerts, const Theme& theme, QWi
     connect(tabs_, &QTabBar::currentChanged, this, &Drawer::showRows);
     refresh();
 }
+
+void Drawer::placeBesideTabs(QWidget* messages) { bar_->addWidget(messages, 1); }
 
 void Drawer::buildActs(QWidget* bar)
 {

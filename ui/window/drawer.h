@@ -12,6 +12,7 @@
 #include <functional>
 #include <vector>
 
+class QHBoxLayout;
 class QTabBar;
 class QTableView;
 
@@ -33,6 +34,7 @@ public:
 
     Drawer(EngineBridge& bridge, AlertWatch& alerts, const Theme& theme, QWidget* parent = nullptr);
 
+    void placeBesideTabs(QWidget* messages);
     // Call a few times a second.
     void refresh();
     bool isOpen() const;
@@ -60,6 +62,7 @@ private:
 
     EngineBridge& bridge_;
     AlertWatch& alerts_;
+    QHBoxLayout* bar_ = nullptr;
     QTabBar* tabs_ = nullptr;
     QWidget* acts_ = nullptr;  // on alerts
     QTableView* table_ = nullptr;

@@ -209,6 +209,7 @@ void HealthHeader::showState()
     setRole(state_, burns || (!past && isTrouble(condition)) ? QStringLiteral("failed")
                     : full                                   ? QStringLiteral("high")
                                                              : QString());
+    state_->setToolTip(tipCell(bridge_.linkDescription()));
     time_->setText(timeText());
     setRole(time_, bridge_.paused() ? QStringLiteral("accent") : QStringLiteral("soft"));
 }
@@ -231,6 +232,8 @@ QString HealthHeader::figures() const
     if (!snapshot || bridge_.showsFuture()) return {};
     QStringList words;
     if (bridge_.linkState() == LinkState::kLost) words << tr("last known");
+    if (bridge_.live() && bridge_.dataAgeMs() > kLateAfterMs)
+        words << tr("data age %1").arg(formatAge(bridge_.dataAgeMs()));
     if (bridge_.live())
         words << formatRate(snapshot->recordsPerSecond)
               << tr("%1 read").arg(formatByteRate(snapshot->bytesPerSecond))

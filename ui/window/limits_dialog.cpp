@@ -27,7 +27,7 @@ LimitsDialog::LimitsDialog(const HealthLimits& limits, QWidget* parent) : QDialo
         form->addRow(name, made);
         return made;
     };
-    load_ = field(tr("A node's load exceeds"), 1000, tr("%"));
+    load_ = field(tr("The highest load exceeds"), 1000, tr("%"));
     latency_ = field(tr("p99 latency exceeds"), 3'600'000, tr("ms"));
     disk_ = field(tr("Free disk space is below"), 1'000'000'000, tr("MB"));
     recovery_ = field(tr("Worst-case recovery exceeds"), 3'600'000, tr("ms"));

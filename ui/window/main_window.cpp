@@ -19,6 +19,7 @@
 #include "ui/window/page_stack.h"
 #include "ui/window/places.h"
 #include "ui/window/popup_keys.h"
+#include "ui/window/sample_guide.h"
 #include "ui/window/shortcut_sheet.h"
 #include "ui/window/state_bar.h"
 #include "ui/window/status_message_bar.h"
@@ -33,7 +34,7 @@
 #include <QCloseEvent>
 #include <QMenu>
 #include <QStackedWidget>
-#include <QStatusBar>
+#include <QToolButton>
 #include <QVBoxLayout>
 #include <QWidgetAction>
 
@@ -70,7 +71,6 @@ MainWindow::MainWindow(EngineBridge& bridge, Theme& theme, Options options, QWid
     parts_.inspector = new InspectorDock(bridge_, theme_, this);
     addDockWidget(Qt::RightDockWidgetArea, parts_.inspector);
     restoreDefaultLayout();
-    strip_ = new StatusStrip(bridge_, theme_, statusBar());
     palette_ = new CommandPalette(this);
     why_ = new WhySheet(bridge_, theme_, this);
     parts_.keeping =
@@ -80,8 +80,8 @@ MainWindow::MainWindow(EngineBridge& bridge, Theme& theme, Options options, QWid
     menus_ = new WindowMenus(parts_, options_.persist);
     news_ = new WindowNews(parts_);
     header_ = new HealthHeader(bridge_, *parts_.alerts, theme_, this);
-    addToolBar(makeStateBar(options_.cluster, bridge_.readOnly(), header_,
-                            {menus_->paletteAction(), menus_->freezeAction()}, this));
+    addToolBar(
+        makeStateBar(options_.cluster, bridge_.readOnly(), header_, menus_->paletteAction(), this));
     linkPages(parts_);
     connectParts();
     installGateQuestion(options_.cluster.mode, bridge_, *parts_.messages);
@@ -113,10 +113,10 @@ void MainWindow::buildCentre()
     auto* column = new QVBoxLayout;
     column->setContentsMargins(0, 0, 0, 0);
     column->setSpacing(0);
-    auto* bars = new QHBoxLayout;
-    column->addLayout(bars);
     parts_.messages = new StatusMessageBar(theme_, centre);
-    bars->addWidget(parts_.messages, 1);
+    if (const auto* story =
+            dynamic_cast<SampleStory*>(bridge_.property("demoStory").value<QObject*>()))
+        column->addWidget(new SampleGuide(bridge_, *story, theme_, centre));
     parts_.pages = new PageStack(bridge_, theme_, centre);
     parts_.board = parts_.pages->view<BoardView>();
     centre_ = new FillingStack(centre);
@@ -129,6 +129,7 @@ void MainWindow::buildCentre()
     column->addWidget(centre_, 1);
     parts_.time = new TimeStrip(bridge_, theme_, centre);
     parts_.drawer = new Drawer(bridge_, *parts_.alerts, theme_, centre);
+    parts_.drawer->placeBesideTabs(parts_.messages);
     column->addWidget(parts_.time);
     column->addWidget(parts_.drawer);
     row->addWidget(navigation_ = makeNavigationBar(*parts_.pages, theme_, centre));
@@ -173,12 +174,15 @@ void MainWindow::insertFileActions(const QList<QAction*>& actions)
 void MainWindow::refresh()
 {
     parts_.alerts->look();
-    strip_->refresh();
     header_->refresh();
     parts_.empty->refresh();
-    // Both would say "connecting" beside a cluster that is known to be stopped.
+    // The header would say "connecting" beside a cluster that is known to be stopped.
     const bool explained = !bridge_.snapshot() && parts_.empty->isExplained();
-    statusBar()->setHidden(explained);
+    // In a narrow window, the reason for the state needs the room.
+    constexpr int kLabelledFromWidth = 900;
+    findChild<QToolButton*>(QStringLiteral("paletteButton"))
+        ->setToolButtonStyle(width() < kLabelledFromWidth ? Qt::ToolButtonIconOnly
+                                                          : Qt::ToolButtonTextBesideIcon);
     for (auto* holder : header_->parentWidget()->findChildren<QWidgetAction*>())
         if (holder->defaultWidget() == header_) holder->setVisible(!explained);
     parts_.time->refresh();

@@ -1,5 +1,5 @@
 #pragma once
-// The console's window: tool bar, navigation, the views, inspector, status, menus. It joins parts
+// The console's window: tool bar, navigation, the views, inspector, messages, menus. It joins parts
 // and holds no figures of its own. In read-only mode actions that change something do not exist.
 // Bridge and theme outlive it. Qt thread only.
 #include "ui/bridge/alert_watch.h"
@@ -23,7 +23,6 @@ namespace foreshard::ui {
 class CommandPalette;
 class HealthHeader;
 struct Place;
-class StatusStrip;
 class WhySheet;
 class WindowMenus;
 class WindowNews;
@@ -93,7 +92,6 @@ private:
     QStackedWidget* centre_ = nullptr;  // the page without an engine, or the views
     QWidget* navigation_ = nullptr;
     HealthHeader* header_ = nullptr;
-    StatusStrip* strip_ = nullptr;
     CommandPalette* palette_ = nullptr;
     WhySheet* why_ = nullptr;
     WindowMenus* menus_ = nullptr;

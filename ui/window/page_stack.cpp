@@ -2,6 +2,7 @@
 
 #include "ui/deploy/job_panels.h"
 #include "ui/deploy/versions_view.h"
+#include "ui/views/overview_view.h"
 #include "ui/widgets/dim_layer.h"
 #include "ui/window/filling_stack.h"
 #include "ui/window/partition_filter.h"
@@ -55,12 +56,21 @@ void PageStack::addPage(const Page& page, EngineBridge& bridge, const Theme& the
     tabs.bar->setDrawBase(false);
     tabs.bar->setElideMode(Qt::ElideRight);  // so that a narrow page still offers every tab
     for (const PageView& one : page.views) {
-        tabs.bar->addTab(one.title);
-        tabs.views->addWidget(one.make(bridge, theme, tabs.views));
+        QWidget* view = one.make(bridge, theme, tabs.views);
+        if (one.place == ViewPlace::kBelowGraph) {
+            tabs.views->findChild<OverviewView*>()->addDetail(view, one.title);
+            continue;
+        }
+        tabs.bar->setTabVisible(tabs.bar->addTab(one.title), one.place == ViewPlace::kTab);
+        tabs.views->addWidget(view);
     }
     tabs.bar->setVisible(page.views.size() > 1);
-    connect(tabs.bar, &QTabBar::currentChanged, tabs.views, [tabs](int tab) {
+    connect(tabs.bar, &QTabBar::currentChanged, tabs.views, [tabs, &page](int tab) {
         tabs.views->setCurrentIndex(tab);
+        for (int other = 0; other < tabs.bar->count(); ++other)
+            if (other != tab
+                && page.views[static_cast<std::size_t>(other)].place != ViewPlace::kTab)
+                tabs.bar->setTabVisible(other, false);
         if (!tabs.bar->hasFocus()) tabs.views->currentWidget()->setFocus();
     });
     auto* head = new QHBoxLayout;
@@ -83,7 +93,13 @@ bool PageStack::showView(const QString& name)
         const std::vector<PageView>& views = pages_[page].views;
         for (std::size_t tab = 0; tab < views.size(); ++tab) {
             if (pages_[page].name != name && views[tab].name != name) continue;
-            tabs_[page].bar->setCurrentIndex(static_cast<int>(tab));
+            QTabBar& bar = *tabs_[page].bar;
+            const int detail = static_cast<int>(tab) - bar.count();
+            const int shown = detail < 0 ? static_cast<int>(tab) : 0;
+            bar.setTabVisible(shown, true);
+            bar.setCurrentIndex(shown);
+            if (auto* overview = qobject_cast<OverviewView*>(tabs_[page].views->currentWidget()))
+                overview->showDetail(detail);
             showPage(static_cast<int>(page));
             return true;
         }
@@ -102,11 +118,26 @@ std::size_t PageStack::place() const { return static_cast<std::size_t>(stack_->c
 
 const Page& PageStack::currentPage() const { return pages_[place()]; }
 
-const PageView& PageStack::currentView() const
+OverviewView* PageStack::detailedOverview() const
 {
-    return currentPage().views[static_cast<std::size_t>(tabs_[place()].views->currentIndex())];
+    auto* overview = qobject_cast<OverviewView*>(tabs_[place()].views->currentWidget());
+    return overview != nullptr && !overview->details().isHidden() ? overview : nullptr;
 }
 
-QWidget* PageStack::currentWidget() const { return tabs_[place()].views->currentWidget(); }
+const PageView& PageStack::currentView() const
+{
+    const QStackedWidget& views = *tabs_[place()].views;
+    const OverviewView* overview = detailedOverview();
+    return currentPage().views[static_cast<std::size_t>(
+        overview != nullptr ? views.count() + overview->details().currentIndex()
+                            : views.currentIndex())];
+}
+
+QWidget* PageStack::currentWidget() const
+{
+    const OverviewView* overview = detailedOverview();
+    return overview != nullptr ? overview->details().currentWidget()
+                               : tabs_[place()].views->currentWidget();
+}
 
 }  // namespace foreshard::ui

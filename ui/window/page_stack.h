@@ -12,6 +12,8 @@ class QTabBar;
 
 namespace foreshard::ui {
 
+class OverviewView;
+
 class PageStack final : public QWidget {
     Q_OBJECT
 
@@ -47,6 +49,8 @@ private:
 
     void addPage(const Page& page, EngineBridge& bridge, const Theme& theme);
     std::size_t place() const;
+    // The overview, if it is shown with a detail; otherwise null.
+    OverviewView* detailedOverview() const;
 
     const std::vector<Page> pages_ = pages();
     std::vector<Tabs> tabs_;  // one for each page

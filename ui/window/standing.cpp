@@ -21,27 +21,6 @@ QString futureText(const ClusterSnapshot& now, WallMillis at)
     return text;
 }
 
-QString newsTime(const SnapshotHistory& history, WallMillis at)
-{
-    return momentText(at, history.cluster().empty() ? at : history.cluster().back().wallMs);
-}
-
-// A restart causes events of its own, such as an election, which must not hide it.
-QString restartText(const SnapshotHistory& history, const EventSnapshot* newest)
-{
-    constexpr WallMillis kStartingMs = 30'000;
-    if (history.outages().empty()) return {};
-    const Outage& outage = history.outages().back();
-    const bool superseded =
-        newest != nullptr && newest->wallMs > outage.toMs
-        && (newest->wallMs > outage.toMs + kStartingMs || newest->severity == EventSeverity::kError
-            || newest->kind == EventKind::kMove || newest->kind == EventKind::kDrill
-            || newest->code == EventCode::kEngineFinished);
-    if (outage.kind != OutageKind::kEngineDown || superseded) return {};
-    return QObject::tr("%1 UTC  The engine restarted after %2 of downtime.")
-        .arg(newsTime(history, outage.toMs), formatAge(outage.toMs - outage.fromMs));
-}
-
 QString pastText(const EngineBridge& bridge, const std::vector<Happening>& marks)
 {
     const WallMillis at = bridge.snapshot()->wallMs;
@@ -151,23 +130,6 @@ QString replyNewsText(const QString& asked, QString answer)
         && QString(asked + u' ').contains(QString(subject.captured(1) + u' '), Qt::CaseInsensitive))
         answer.remove(0, subject.capturedLength());
     return QObject::tr("%1: %2").arg(asked, answer);
-}
-
-QString quietTextOf(const SnapshotHistory& history)
-{
-    // A proposal's event is worded for the command line, and outlasts it.
-    const auto& events = history.events();
-    const auto newest = std::find_if(events.rbegin(), events.rend(), [](const EventSnapshot& one) {
-        return one.code != EventCode::kProposalOpened && one.code != EventCode::kCapacityEvaluated
-               && one.code != EventCode::kForecasterChanged;
-    });
-    if (history.cluster().empty() && events.empty()) return {};
-    if (QString text = restartText(history, newest == events.rend() ? nullptr : &*newest);
-        !text.isEmpty())
-        return text;
-    if (newest == events.rend()) return QObject::tr("No moves, failures or warnings so far.");
-    return QObject::tr("%1 UTC  %2")
-        .arg(newsTime(history, newest->wallMs), engineText(newest->text));
 }
 
 }  // namespace foreshard::ui

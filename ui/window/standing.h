@@ -1,5 +1,5 @@
 #pragma once
-// What the line above the views says while there is no news. Words only: the window acts.
+// What the message line says while there is no news. Words only: the window acts.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/bridge/happenings.h"
 #include "ui/window/status_message_bar.h"
@@ -14,8 +14,5 @@ StatusMessageBar::Standing standingOf(const EngineBridge& bridge,
 
 // A command and its answer, without the parts of the answer that repeat the command.
 QString replyNewsText(const QString& asked, QString answer);
-
-// The newest event.
-QString quietTextOf(const SnapshotHistory& history);
 
 }  // namespace foreshard::ui

@@ -20,7 +20,7 @@ QWidget* makeClusterMark(const SavedCluster& cluster, QWidget* parent)
 }  // namespace
 
 QToolBar* makeStateBar(const SavedCluster& cluster, bool readOnly, QWidget* health,
-                       const QList<QAction*>& actions, QWidget* parent)
+                       QAction* palette, QWidget* parent)
 {
     auto* bar = new QToolBar(QObject::tr("State"), parent);
     bar->setObjectName(QStringLiteral("stateBar"));
@@ -34,12 +34,10 @@ QToolBar* makeStateBar(const SavedCluster& cluster, bool readOnly, QWidget* heal
         lock->setProperty("role", QStringLiteral("accent"));
         bar->addWidget(lock);
     }
-    for (QAction* action : actions) {
-        auto* button = new QToolButton(bar);
-        button->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
-        button->setDefaultAction(action);
-        bar->addWidget(button);
-    }
+    auto* button = new QToolButton(bar);
+    button->setObjectName(QStringLiteral("paletteButton"));
+    button->setDefaultAction(palette);
+    bar->addWidget(button);
     return bar;
 }
 

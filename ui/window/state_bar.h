@@ -11,6 +11,6 @@ class QWidget;
 namespace foreshard::ui {
 
 QToolBar* makeStateBar(const SavedCluster& cluster, bool readOnly, QWidget* health,
-                       const QList<QAction*>& actions, QWidget* parent);
+                       QAction* palette, QWidget* parent);
 
 }  // namespace foreshard::ui

@@ -38,6 +38,7 @@ StatusMessageBar::StatusMessageBar(const Theme& theme, QWidget* parent)
     text_ = new QLabel(this);
     text_->setTextFormat(Qt::PlainText);
     text_->setWordWrap(true);
+    text_->setTextInteractionFlags(Qt::TextSelectableByMouse);
     text_->setMinimumWidth(1);
     row->addWidget(text_, 1);
     earlier_ = new QPushButton(tr("Earlier error"), this);
@@ -76,12 +77,6 @@ void StatusMessageBar::applyTheme()
     fitText();
 }
 
-QString StatusMessageBar::text() const
-{
-    const bool silent = !asking() && messages_.empty() && standing_.text.isEmpty();
-    return silent ? QString() : whole_;
-}
-
 void StatusMessageBar::show(const QString& text, const QString& role)
 {
     if (whole_ != text) {
@@ -92,10 +87,6 @@ void StatusMessageBar::show(const QString& text, const QString& role)
     }
     if (property("role").toString() == role) return;
     setProperty("role", role);
-    // What passes by is no text to be marked: that would cost a document at every change.
-    const bool quiet = role == QStringLiteral("quiet");
-    text_->setTextInteractionFlags(quiet ? Qt::NoTextInteraction : Qt::TextSelectableByMouse);
-    text_->setProperty("role", quiet ? QStringLiteral("faint") : QString());
     for (QWidget* widget : {static_cast<QWidget*>(this), static_cast<QWidget*>(text_)}) {
         widget->style()->unpolish(widget);
         widget->style()->polish(widget);
@@ -156,6 +147,21 @@ void StatusMessageBar::forget()
     dismiss();
 }
 
+void StatusMessageBar::forgetMessages()
+{
+    messages_.clear();
+    timer_.stop();
+    showNext();
+}
+
+void StatusMessageBar::withdraw(const QString& text)
+{
+    std::erase_if(messages_, [&text](const Message& one) {
+        return !one.details.isEmpty() && one.text.startsWith(text);
+    });
+    showNext();
+}
+
 void StatusMessageBar::showNews(const QString& text) { say({text, {}}); }
 
 void StatusMessageBar::ask(std::function<QString()> question, const QString& verb,
@@ -178,12 +184,6 @@ void StatusMessageBar::setStanding(Standing standing)
             message.beforeProposal = !message.details.isEmpty();
     }
     standing_ = std::move(standing);
-    showNext();
-}
-
-void StatusMessageBar::setQuiet(const QString& text)
-{
-    quiet_ = text;
     showNext();
 }
 
@@ -227,7 +227,7 @@ void StatusMessageBar::showNext()
     if (stands)
         return show(standing_.text,
                     standing_.failed ? QStringLiteral("error") : QStringLiteral("message"));
-    show(quiet_, QStringLiteral("quiet"));
+    show({}, QStringLiteral("quiet"));
 }
 
 void StatusMessageBar::keyPressEvent(QKeyEvent* event)

@@ -1,7 +1,8 @@
 #pragma once
-// The line above the views for errors, news, questions and what holds for a while; never a dialog.
-// Its height is fixed unless a question needs more lines, so views stay put. A question goes before
-// all else and stays until it is answered; what comes meanwhile waits. Remote text is plain text.
+// The line beside the drawer's tabs for errors, news, questions and what holds for a while; never a
+// dialog. Its height is fixed unless a question needs more lines, so views stay put. A question
+// goes before all else and stays until it is answered; what comes meanwhile waits. Remote text is
+// plain text.
 #include <QElapsedTimer>
 #include <QFrame>
 #include <QPointer>
@@ -40,18 +41,19 @@ public:
     void showNews(const QString& text);
     // What was said or asked of a state that is over.
     void forget();
+    // The same, but an open question stays.
+    void forgetMessages();
+    // Removes the errors that begin with `text`.
+    void withdraw(const QString& text);
     // Stays until answered: Enter does it, Esc leaves all as it is. `question` is asked again at
     // each refresh(), so that its figures are those of now.
     void ask(std::function<QString()> question, const QString& verb, std::function<void()> act);
     // Empty text: nothing holds.
     void setStanding(Standing standing);
-    // Shown faintly when there is nothing at all to say.
-    void setQuiet(const QString& text);
     void refresh();
 
     bool asking() const { return static_cast<bool>(question_); }
-    // Without what is only shown faintly.
-    QString text() const;
+    QString text() const { return whole_; }
     void applyTheme();
 
 protected:
@@ -85,7 +87,6 @@ private:
     QString whole_;
     std::deque<Message> messages_;  // the first one is shown
     Standing standing_;
-    QString quiet_;
     std::function<QString()> question_;
     std::function<void()> act_;
     QElapsedTimer sinceAsked_;

@@ -68,7 +68,6 @@ WindowMenus::WindowMenus(const WindowParts& parts, bool persist)
     buildFileMenu();
     buildViewMenu();
     buildEngineMenu();
-    buildShardMenus();
     buildHelpMenu();
     // Found last in the palette: Enter by habit must not close the window.
     actions_.move(0, actions_.size() - 1);
@@ -234,6 +233,8 @@ void WindowMenus::buildEngineMenu()
     connect(forecast->rehearseAction(), &QAction::triggered, this,
             [this] { window_.showView(QStringLiteral("forecast")); });
     if (bridge_.readOnly()) return;
+    addShardActions(menu);
+    menu->addSeparator();
     policies_ = menu->addMenu(tr("Interval policy"));
     const IntervalPolicySetting settings[] = {
         {PolicyKind::kClasses, 500}, targetPolicy(1000),        targetPolicy(5000),
@@ -253,35 +254,31 @@ void WindowMenus::buildEngineMenu()
             setPolicy(bridge_, setting);
         });
     }
+    allowCommands();
 }
 
-void WindowMenus::buildShardMenus()
+void WindowMenus::addShardActions(QMenu* menu)
 {
-    if (bridge_.readOnly()) return;
-    auto* shard = window_.menuBar()->addMenu(tr("&Shard"));
+    menu->addSeparator();
     for (QAction* action : parts_.board->shardActions()) {
-        shard->addAction(action);
+        menu->addAction(action);
         actions_.append(action);
     }
-    auto* node = window_.menuBar()->addMenu(tr("&Node"));
-    const auto add = [this, node](const QString& text, auto act) {
-        auto* action = addTo(node, text);
+    menu->addSeparator();
+    const auto add = [this, menu](const QString& text, auto act) {
+        auto* action = addTo(menu, text);
         nodeActions_.append(action);
         connect(action, &QAction::triggered, this, [this, act] {
             if (const auto selected = bridge_.selectedNode()) act(*selected);
         });
         return action;
     };
-    placing_ = {
-        add(tr("Drain the selected node\u2026"), [this](NodeId one) { draftDrain(parts_, one); }),
-        add(tr("Cordon or uncordon the selected node"),
-            [this](NodeId one) { toggleCordon(bridge_, one); })};
-    QAction* kill = add(tr("Kill the selected node (drill)\u2026"),
-                        [this](NodeId one) { window_.killNode(one); });
+    placing_ = {add(tr("Drain\u2026"), [this](NodeId one) { draftDrain(parts_, one); }),
+                add(tr("Cordon or uncordon"), [this](NodeId one) { toggleCordon(bridge_, one); })};
+    QAction* kill = add(tr("Kill (drill)\u2026"), [this](NodeId one) { window_.killNode(one); });
     setThemedIcon(kill, QStringLiteral("kill"), theme_);
     connect(&bridge_, &EngineBridge::selectionChanged, this, &WindowMenus::allowCommands);
     connect(&bridge_, &EngineBridge::clusterReplaced, this, &WindowMenus::allowCommands);
-    allowCommands();
 }
 
 void WindowMenus::buildHelpMenu()

@@ -28,7 +28,6 @@ public:
 
     const QList<QAction*>& actions() const { return actions_; }
     QAction* paletteAction() const { return paletteAction_; }
-    QAction* freezeAction() const { return freezeAction_; }
 
 private:
     QAction* addTo(QMenu* menu, const QString& text, const QKeySequence& key = {});
@@ -39,7 +38,7 @@ private:
     void buildThemeMenu(QMenu* menu);
     void buildLanguageMenu(QMenu* menu);
     void buildEngineMenu();
-    void buildShardMenus();
+    void addShardActions(QMenu* menu);
     void buildHelpMenu();
 
     const WindowParts& parts_;

@@ -31,7 +31,7 @@ void WindowNews::refresh()
 {
     const bool lost = bridge_.linkState() == LinkState::kLost;
     // Messages about one state of the link do not apply to the next.
-    if (std::exchange(lost_, lost) != lost) parts_.messages->forget();
+    if (std::exchange(lost_, lost) != lost) parts_.messages->forgetMessages();
     refreshStanding();
     parts_.messages->refresh();
     checkStored();
@@ -49,9 +49,6 @@ void WindowNews::refreshStanding()
         Q_EMIT parts_.window.connectRequested(bridge_.liveEndpoint());
     };
     parts_.messages->setStanding(std::move(standing));
-    const QString latest = quietTextOf(bridge_.history());
-    parts_.messages->setQuiet(bridge_.newest() ? withClusterNames(*bridge_.newest(), latest)
-                                               : latest);
 }
 
 // No engine checks the files of a stopped job, so damage would otherwise surface much later.
@@ -82,6 +79,9 @@ void WindowNews::handleReply(const CommandReply& reply)
         return now ? withClusterNames(*now, text) : text;
     };
     const QString outcome = command == nullptr ? QString() : named(outcomeText(*command));
+    // A late answer replaces "outcome unknown".
+    if (command != nullptr && command->wasUnknown)
+        parts_.messages->withdraw(tr("%1: %2").arg(asked, unknownOutcomeText()));
     if (!reply.ok) {
         const QString details = QStringLiteral("%1\n%2\ncode: %3\ncommand: %4\ntime: %5\n")
                                     .arg(asked, outcome, QLatin1String(errcName(reply.code)))

@@ -1,6 +1,7 @@
 #pragma once
 // The page on which a job is written, tried, saved and started or deployed.
 #include "ui/theme/theme.h"
+#include "ui/workbench/unsaved_work.h"
 #include "ui/workbench/workbench_host.h"
 
 #include <QTimer>
@@ -34,6 +35,8 @@ public:
     // False: the user has chosen to keep unsaved changes instead.
     bool edit(const JobDraft& draft, const std::optional<SavedCluster>& origin = {});
     void showLine(int line);  // of the job's SQL
+    UnsavedWork unsaved() const;
+    void restore(const UnsavedWork& work);
     // Asks, and blocks, if the job or an ad hoc query would be lost. Call it before closing.
     bool confirmDiscard();
     bool isModified() const;

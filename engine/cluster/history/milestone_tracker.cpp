@@ -147,6 +147,23 @@ void MilestoneTracker::addFailure(const std::string& machine)
     add(std::move(failure));
 }
 
+// A machine may be back, and its partition running, before the failover of that partition begins.
+void MilestoneTracker::reopenFailure(const std::string& machine, std::uint32_t partition)
+{
+    constexpr WallMillis kSameOutageMs = 30'000;
+    Milestone* newest = nullptr;
+    for (Milestone& one : book_.milestones) {
+        if (std::ranges::count(one.partitions, partition) == 0) continue;
+        if (one.endedMs == 0) return;  // it explains the new owner
+        newest = &one;
+    }
+    if (newest == nullptr || newest->kind != MilestoneKind::kMachineFailure
+        || newest->machine != machine || nowMs_ - newest->endedMs > kSameOutageMs)
+        return;
+    newest->endedMs = 0;
+    newest->targets.clear();
+}
+
 void MilestoneTracker::observePartition(const PartitionAssignment& row, bool expectsExits)
 {
     const std::uint32_t id = row.partition;
@@ -156,6 +173,8 @@ void MilestoneTracker::observePartition(const PartitionAssignment& row, bool exp
                       && (state == PartitionState::kRunning || state == PartitionState::kDone);
     Worker& worker = workers_[id];
     if (!runs || worker.runningSinceMs == 0) worker.runningSinceMs = runs ? nowMs_ : 0;
+    if (const std::string former = std::exchange(worker.owner, row.owner); former != row.owner)
+        reopenFailure(former, id);
     std::vector<Milestone>& all = book_.milestones;
     const auto before = std::exchange(worker.failures, partition.worker.failures);
     const auto isRecovering = [id](const Milestone& one) {

@@ -30,11 +30,13 @@ private:
     struct Worker {
         std::optional<std::uint32_t> failures;
         WallMillis runningSinceMs = 0;  // 0: it does not run
+        std::string owner;
     };
 
     void observeJob(const Roster& roster);
     void observeMachine(const CoordinatorView::Host& host);
     void observePartition(const PartitionAssignment& row, bool expectsExits);
+    void reopenFailure(const std::string& machine, std::uint32_t partition);
     void addFailure(const std::string& machine);
     bool hasResumed(const Milestone& milestone, std::uint32_t partition) const;
     bool finish(Milestone& milestone) const;

@@ -58,8 +58,7 @@ void PromiseWatch::step(Instant now, Effects& effects)
         return effects.say(EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
                            "recent restores took " + seconds(loads_.restoreTime())
                                + " before any replay; the target is " + seconds(promised)
-                               + ": check the checkpoint storage, raise the target, or add "
-                                 "standbys (not with --partitions)");
+                               + ": check the checkpoint storage, or raise the target");
     const ShardId shard = longest->first;
     effects.say(EventSeverity::kWarning, EventCode::kRecoveryTargetMissed,
                 nameOf(shard) + " would take " + seconds(longest->second.time) + " to recover if "

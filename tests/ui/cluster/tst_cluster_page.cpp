@@ -271,11 +271,11 @@ private Q_SLOTS:
         });
         page.view.findChild<QTabWidget*>()->setCurrentIndex(1);
         QCOMPARE(page.child<QDoubleSpinBox>(u"A record is late after"_s).text(), u"10 s"_s);
-        QCOMPARE(figure(page.view, u"Starting nodes"_s), u"1"_s);
+        QCOMPARE(figure(page.view, u"Starting"_s), u"1"_s);
         page.child<QComboBox>(u"Mode"_s).setCurrentText(u"Automatic"_s);
-        page.child<QSpinBox>(u"Minimum nodes"_s).setValue(9);
+        page.child<QSpinBox>(u"Minimum"_s).setValue(9);
         QVERIFY(!page.button(u"Apply settings"_s).isEnabled());
-        page.child<QSpinBox>(u"Maximum nodes"_s).setValue(12);
+        page.child<QSpinBox>(u"Maximum"_s).setValue(12);
         page.run(10);
         QVERIFY(page.link.sent().empty());
         const auto sent = page.sentBy<AutoscaleCommand>(u"Apply settings"_s);

@@ -123,22 +123,18 @@ private Q_SLOTS:
         QVERIFY(stage.chart().grab(ahead).toImage() != drawn);
     }
 
-    void chart_ofAFreshJob_showsSecondsAndSaysWhenHoursStart()
+    void chart_ofAFreshJob_hasNoForecastAndSaysWhenItStarts()
     {
         ForecastStage stage([](ClusterSnapshot& now) {
             now.capacity = {};
             now.capacity.historyMinutes = 20;
         });
         const ForecastScene& scene = stage.chart().scene();
-        QCOMPARE(scene.future.back().wallMs - scene.nowMs.value(), 3000);
-        QVERIFY(scene.actual.size() > 10);
+        QVERIFY(scene.future.empty());
+        QVERIFY(scene.emptyText.contains(u"starts after two minutes"));
         QVERIFY(showsText(stage.view, u"starts in 2 h 40 min"_s));
         QVERIFY(showsText(stage.view, u"Nothing yet"_s));
         QCOMPARE(scene.title, u"Records per second"_s);
-        QTest::keyClick(stage.view.findChild<ForecastChartPanel*>()->findChild<QComboBox*>(),
-                        Qt::Key_Down);
-        stage.bridge.selectShard({5});
-        QCOMPARE(scene.title, u"Load of shard 5"_s);
         stage.link.setEngine(EngineState::kDone, true);
         stage.run(10);
         QVERIFY(scene.future.empty());
@@ -229,7 +225,7 @@ private Q_SLOTS:
         QVERIFY(savedText(now).startsWith(u"Nothing yet"));
         now.capacity.actions = {{.cause = CapacityCause::kForecast}};
         QVERIFY(savedText(now).startsWith(u"≈1.6 more node-hours"));
-        const ForecastCard card = effectCards(now, {}, {}).at(2);
+        const ForecastCard card = effectCards(now, {}).at(2);
         QCOMPARE(card.rows.at(2).join(u'|'), u"Node-hours|2.6|≈1.0"_s);
         QCOMPARE(card.rows.at(3).join(u'|'), u"Extra node-hours|≈1.6"_s);
     }
@@ -239,7 +235,7 @@ private Q_SLOTS:
         ClusterSnapshot now;
         now.shards.emplace_back().recoveryEstimateMs = 34;
         now.intervalGain = {100, 200, 500, 4, 8, 304, 154};
-        const ForecastCard card = effectCards(now, {}, {}).at(1);
+        const ForecastCard card = effectCards(now, {}).at(1);
         QCOMPARE(card.rows.at(3).join(u'|'), u"Detect and load|≈30 ms|≈30 ms"_s);
         QCOMPARE(card.rows.at(4).join(u'|'), u"+ Replay an interval|≈300 ms|≈150 ms"_s);
         QCOMPARE(card.rows.at(5).join(u'|'), u"= Recovery time|≈330 ms|≈180 ms"_s);
@@ -249,12 +245,15 @@ private Q_SLOTS:
     void page_ofAPartitionedCluster_hasAForecastAndABacktest()
     {
         const ForecastStage stage([](ClusterSnapshot& now) {
-            now.capacity = {};
+            addDailyPeaks(now);
             now.partitions = {{.id = 0}, {.id = 1}};
+            RateOutlook& rates = now.capacity.advice.rates;
+            rates = {kNoon - 600, 60, 1, {}, {{kNoon, 1, 2, 3}}};
+            rates.past.assign(10, {2, 3});
         });
         QVERIFY(stage.chart().scene().ratePerValue > 0);
         QVERIFY(!stage.chart().scene().future.empty());
-        QVERIFY(showsText(stage.view, u"rec/s for the next 3 s"_s));
+        QVERIFY(showsText(stage.view, u"rec/s for the next 24 h"_s));
         QVERIFY(showsText(stage.view, u"Repeating the last value"_s));
     }
 
@@ -269,26 +268,6 @@ private Q_SLOTS:
                        {.shard = {}, .horizon = 1},
                        {.shard = {}, .p50 = 200, .horizon = kOneSecond}};
         QCOMPARE(futureAt(clusterFuture(now), 300).p50, 200);
-        // In a cluster, such shards are a negligible part of the load.
-        shard.ahead.clear();
-        now.partitions.resize(2);
-        now.nodes.emplace_back().load = 50'000;
-        QVERIFY(nextExpectedText(now).contains(u"≈60 rec/s"));
-    }
-
-    void closingWindows_withoutInput_forecastNoRecords()
-    {
-        SnapshotHistory history;
-        ClusterSnapshot now = noonSnapshot();
-        for (const double rate : {100'000, 0, 0}) {
-            ++now.seq;
-            now.wallMs += 1000;
-            now.uptimeSeconds += 1;
-            now.recordsPerSecond = rate;
-            now.nodes.front().predicted = kOneNode;
-            history.add(now);
-        }
-        QCOMPARE(secondsBacktest(history, now.wallMs).steps.at(2).forecast, 0.0);
     }
 
     void sparseHistory_isShownInRecordsPerSecond_besideNaiveRivals()
@@ -302,7 +281,7 @@ private Q_SLOTS:
         });
         const ForecastScene& scene = stage.chart().scene();
         QCOMPARE(sceneValueText(scene, scene.actual.back().value), u"0.03 rec/s"_s);
-        const ForecastCard card = effectCards(*stage.bridge.newest(), {}, {}).at(0);
+        const ForecastCard card = effectCards(*stage.bridge.newest(), {}).at(0);
         QCOMPARE(card.rows.at(0).join(u'|'), u"Forecast, 1 h ahead|50 %"_s);
         QCOMPARE(card.rows.at(1).back(), u"100 %"_s);
         QCOMPARE(card.rows.at(2).back(), u"0 %"_s);

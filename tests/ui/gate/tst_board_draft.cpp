@@ -81,7 +81,7 @@ private Q_SLOTS:
         QVERIFY(places.columns.at({9}).contains(places.ghosts.at(1)));
         QVERIFY(places.ghosts.at(1).bottom() < places.cards.at({3}).top());
         QVERIFY(rig.board.textOf(NodeId{9}).contains(u"40 % before the change, 60 % after"));
-        QVERIFY(rig.board.textOf(ShardId{0}).contains(u"staged \u2192 node 9"));
+        QVERIFY(rig.board.textOf(ShardId{0}).contains(u"draft \u2192 node 9"));
         rig.draft.discard();
         QVERIFY(places.ghosts.empty() && rig.link.applied.empty());
         QVERIFY(!rig.board.textOf(NodeId{9}).contains(u"after"));

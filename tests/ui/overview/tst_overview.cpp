@@ -3,14 +3,18 @@
 #include "tests/support/shown_words.h"
 #include "ui/board/board_view.h"
 #include "ui/bridge/shard_commands.h"
+#include "ui/deploy/deploy_texts.h"
+#include "ui/forecast/forecast_cards.h"
 #include "ui/inspector/inspector_dock.h"
 #include "ui/inspector/shard_answer.h"
 #include "ui/overview/alerts_panel.h"
 #include "ui/overview/live_tail.h"
 #include "ui/overview/stage_card.h"
 #include "ui/theme/formatting.h"
+#include "ui/tree/entry_watch.h"
 #include "ui/views/overview_view.h"
 #include "ui/window/drawer.h"
+#include "ui/window/health_header.h"
 #include "ui/window/main_window.h"
 #include "ui/window/status_message_bar.h"
 
@@ -351,12 +355,10 @@ private Q_SLOTS:
 
     void figuresOfTheEngine_areShownInPlainWords()
     {
-        Shell shell;
-        shell.edit = [](ClusterSnapshot& snapshot) { snapshot.predictor.errorRatio = 0.72; };
-        shell.bench.run(5);
-        QTRY_VERIFY_WITH_TIMEOUT(
-            showsText(shell.window, QStringLiteral("Forecast error 28 % below a moving average")),
-            30'000);
+        ClusterSnapshot job;
+        job.predictor.errorRatio = 0.72;
+        QVERIFY(modelCards(job, {}).at(1).lines.contains(
+            u"Forecast error is 28 % below a moving average."));
         ShardSnapshot shard;
         shard.intervalMs = 60;
         shard.intervalCode = IntervalCode::kRecoveryTarget;
@@ -370,6 +372,3 @@ private Q_SLOTS:
 
 QTEST_MAIN(OverviewTest)
 #include "tst_overview.moc"
-#include "ui/deploy/deploy_texts.h"
-#include "ui/tree/entry_watch.h"
-#include "ui/window/health_header.h"

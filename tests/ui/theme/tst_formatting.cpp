@@ -31,6 +31,8 @@ private Q_SLOTS:
         QCOMPARE(formatCost(2'500'000), QStringLiteral("2.5 ms"));
         QCOMPARE(formatRate(12'400.4), QStringLiteral("12\u202F400 rec/s"));
         QCOMPARE(formatInterval(1000), QStringLiteral("1 s"));
+        QCOMPARE(formatInterval(1728), QStringLiteral("1.7 s"));
+        QCOMPARE(formatInterval(166'787), QStringLiteral("2.8 min"));
         QCOMPARE(formatInterval(500), QStringLiteral("500 ms"));
         QCOMPARE(formatDateTime(0), QStringLiteral("1970-01-01 00:00:00.000 UTC"));
     }

@@ -207,8 +207,7 @@ private Q_SLOTS:
                 {1, restartMs + 1, {}, EventKind::kEngine, "member 0 leads in term 2"}};
         });
         playSeconds(link, 20);
-        QVERIFY(
-            quietTextOf(stage.bridge.history()).endsWith(u"restarted after 9.0 s of downtime."));
+        QCOMPARE(stage.bridge.history().outages().back().kind, OutageKind::kEngineDown);
         stage.bridge.selectShard(ShardId{2});
         QVERIFY(
             paintedSvg(stage.open<LoadChartsView>(u"charts"_s)).contains("Engine down for 9.0 s"));

@@ -228,7 +228,7 @@ private Q_SLOTS:
     {
         const Stage stage;
         for (const QString& item :
-             {QStringLiteral("Balance the nodes\u2026"), QStringLiteral("Filter the shards")}) {
+             {QStringLiteral("Balance the load\u2026"), QStringLiteral("Filter the shards")}) {
             stage.choose(QStringLiteral("Timeline"));
             stage.choose(item);
             QCOMPARE(stage.window.currentView(), QStringLiteral("board"));
@@ -487,7 +487,7 @@ private Q_SLOTS:
     void kill_isOfTheSelectedNode_andAskedFirst()
     {
         Stage stage;
-        const QString kill = QStringLiteral("Kill the selected node (drill)\u2026");
+        const QString kill = QStringLiteral("Kill (drill)\u2026");
         QVERIFY(!stage.find(kill)->isEnabled());
         stage.bench.bridge.selectNode({2});
         stage.choose(kill);

@@ -406,9 +406,9 @@ private Q_SLOTS:
         stage.bench.bridge.rewind(stage.bench.bridge.newest()->wallMs - 1000);
         stage.window.openPalette();
         const auto* palette = stage.window.findChild<CommandPalette*>();
-        palette->findChild<QLineEdit*>()->setText(QStringLiteral("stage plan draft"));
+        palette->findChild<QLineEdit*>()->setText(QStringLiteral("move draft"));
         const auto found = palette->findChild<QListWidget*>()->findItems(
-            QStringLiteral("Stage a move"), Qt::MatchStartsWith);
+            QStringLiteral("Draft a move"), Qt::MatchStartsWith);
         QCOMPARE(found.size(), 1);
         QVERIFY(!found.front()->flags().testFlag(Qt::ItemIsEnabled));
     }

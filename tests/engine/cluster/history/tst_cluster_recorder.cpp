@@ -105,6 +105,21 @@ private Q_SLOTS:
         QVERIFY(rig.all(MilestoneKind::kMachineFailure).at(0).endedMs > 0);
     }
 
+    void briefSilence_withASlowFailover_lastsUntilTheNewOwnerRuns()
+    {
+        RecordedRig rig;
+        for (const char name : {'a', 'b', 'c'})
+            rig.disks[name]->slowSyncs("", 400ms, 400ms);
+        rig.isolated.insert('d');
+        while (rig.all(MilestoneKind::kMachineFailure).empty())
+            rig.world.runFor(10ms);
+        rig.isolated.clear();
+        rig.world.runFor(5s);
+        const Milestone failure = rig.all(MilestoneKind::kMachineFailure).at(0);
+        QVERIFY(failure.endedMs - failure.detectedMs >= 400);
+        QCOMPARE(std::ranges::count(failure.targets, "d"), 0);
+    }
+
     void restartOfTheWholeCluster_isNoFailure()
     {
         RecordedRig rig;
