@@ -82,7 +82,7 @@ Status Console::start(const std::optional<ui::SavedCluster>& named)
     if (!outcome.ok()) window_->showError(ui::engineText(outcome.error().message));
     if (options_.view.persist) unsaved_.emplace(options_.jobs.root + QStringLiteral("/unsaved"));
     if (unsaved_ && !unsaved_->left().isEmpty()) {
-        workbench().restore(unsaved_->left());
+        ui::restoreWork(workbench(), unsaved_->left());
         if (!named) window_->showWorkbench(*workbench_);
     }
     refreshTree();
@@ -114,7 +114,7 @@ ui::Workbench& Console::workbench()
     workbench_ = new ui::Workbench(theme_, list_.jobs(), std::move(host), window_.get());
     window_->setCloseCheck([this] {
         const bool discards = workbench_->confirmDiscard();
-        if (discards) discarded_ = workbench_->unsaved();
+        if (discards) discarded_ = ui::unsavedWorkOf(*workbench_);
         return discards;
     });
     QObject::connect(workbench_, &ui::Workbench::saved, workbench_,
@@ -157,7 +157,7 @@ void Console::refreshTree()
 void Console::keepUnsaved()
 {
     if (!unsaved_ || workbench_ == nullptr) return;
-    const ui::UnsavedWork work = workbench_->unsaved();
+    const ui::UnsavedWork work = ui::unsavedWorkOf(*workbench_);
     const Status stored = unsaved_->store(work == discarded_ ? ui::UnsavedWork() : work);
     if (!stored.ok() && !std::exchange(hasReportedUnsaved_, true))
         ui::showDesktopNotice(window_->windowTitle(), ui::engineText(stored.error().message));

@@ -34,7 +34,7 @@ const FolderTable& allowedConsoleFolders()
         {"tree", {"theme", "bridge", "models", "start"}},
         {"window",
          {"theme", "bridge", "models", "widgets", "inspector", "board", "timeline", "forecast",
-          "deploy", "overview", "tree", "views"}},
+          "cluster", "deploy", "overview", "tree", "views"}},
     };
     return kTable;
 }

@@ -199,6 +199,14 @@ BoardLayout BoardLayout::of(const ClusterSnapshot& snapshot, QSizeF available,
     return layout;
 }
 
+std::size_t BoardLayout::shardCount() const
+{
+    std::size_t count = cards.size();
+    for (const auto& [first, shards] : folds)
+        count += shards.size() - 1;
+    return count;
+}
+
 std::optional<ShardId> BoardLayout::cardAt(QPointF point) const
 {
     for (const auto& [id, rect] : cards) {

@@ -47,6 +47,8 @@ struct BoardLayout {
     bool rows = false;  // cards are rows of one line
     friend bool operator==(const BoardLayout&, const BoardLayout&) = default;
 
+    // Counts each shard of a folded card.
+    std::size_t shardCount() const;
     std::optional<ShardId> cardAt(QPointF point) const;
     // By its header alone.
     std::optional<FrameKey> frameAt(QPointF point) const;

@@ -97,14 +97,6 @@ std::vector<ShardId> ShardBoard::shownShards() const
     return shards;
 }
 
-std::size_t ShardBoard::cardsShown() const
-{
-    std::size_t count = places().cards.size();
-    for (const auto& [first, shards] : places().folds)
-        count += shards.size() - 1;
-    return count;
-}
-
 std::vector<NodeId> ShardBoard::shownNodes() const
 {
     std::vector<NodeId> nodes;

@@ -54,8 +54,7 @@ public:
     // The end of all sparklines, in words.
     QString scaleText() const { return metricText(style_.metric, style_.scaleEnd); }
     NodeStrip& strip() const { return *strip_; }
-    // Counts each shard of a folded card.
-    std::size_t cardsShown() const;
+    std::size_t cardsShown() const { return places().shardCount(); }
 
 public Q_SLOTS:
     // Keyboard move of the chosen shards; nothing happens without any or in read-only mode.

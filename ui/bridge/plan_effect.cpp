@@ -170,8 +170,8 @@ QString loadWarning(std::vector<NodeChange> changes)
     const NodeChange* worst = nullptr;
     for (const NodeChange& change : changes) {
         // A backlog counts as load, so even the move that ends an overload may exceed the capacity.
-        const bool overloads =
-            change.after > kOneNode && change.after > change.before && change.after + kNoise > peak;
+        const bool relieves = change.before <= kOneNode && change.after + kNoise <= peak;
+        const bool overloads = change.after > kOneNode && change.after > change.before && !relieves;
         const bool raisesPeak = change.after >= kTightLoad && change.after > peak + kNoise;
         if ((overloads || raisesPeak) && (worst == nullptr || change.after > worst->after))
             worst = &change;

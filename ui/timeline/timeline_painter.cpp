@@ -89,6 +89,17 @@ void drawLaneFigures(QPainter& painter, const QRectF& row, const QString& foreca
     painter.drawText(cell, Qt::AlignRight | Qt::AlignVCenter | Qt::TextDontClip, replay);
 }
 
+// From the lane's newest checkpoint until now.
+QRectF replayStrip(const TimelineLane& lane, const QRectF& box, const TimelineCoordinates& time,
+                   double nowMs)
+{
+    QRectF strip = box.adjusted(0, box.height() - kLaneGap, 0, -1);
+    if (!lane.bars.empty())
+        strip.setLeft(box.left() + std::max(0.0, time.toX(barStartMs(lane.bars.back()))));
+    strip.setRight(box.left() + time.toX(nowMs));
+    return strip;
+}
+
 double barHeight(bool full, const QRectF& lane)
 {
     return std::round(lane.height() * (full ? kFullShare : kDeltaShare));
@@ -191,13 +202,9 @@ void TimelinePainter::paintLane(QPainter& painter, const TimelineLane& lane, con
     const QRectF box{strip().left(), row.top(), strip().width(), row.height() - 1};
     painter.save();
     painter.setClipRect(box, Qt::IntersectClip);
-    if (lane.bufferedRecords > 0 && state_.live && state_.sight == EngineSight::kLive) {
-        QRectF replayed = box.adjusted(0, box.height() - kLaneGap, 0, -1);
-        if (!lane.bars.empty())
-            replayed.setLeft(box.left() + std::max(0.0, time_.toX(barStartMs(lane.bars.back()))));
-        replayed.setRight(box.left() + time_.toX(scene_.lastMs()));
-        painter.fillRect(replayed, faded(tokens_.predicted, 0.6F));
-    }
+    if (lane.bufferedRecords > 0 && state_.live && state_.sight == EngineSight::kLive)
+        painter.fillRect(replayStrip(lane, box, time_, scene_.lastMs()),
+                         faded(tokens_.predicted, 0.6F));
     paintBars(painter, lane, box);
     paintSteps(painter, lane, box);
     paintRecoveries(painter, lane, box);

@@ -1,5 +1,6 @@
 #include "ui/views/load_charts_words.h"
 
+#include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/load_charts_panel.h"
 
@@ -101,7 +102,8 @@ void ChartWords::sayInterval(LoadChartsPanel& panel, ShardId chosen, bool newest
     // The reason is known for now only; it is not said for another moment.
     if (newest && bridge.live())
         for (const ShardSnapshot& shard : bridge.snapshot()->shards)
-            if (shard.id == chosen) reason = engineText(shard.intervalReason);
+            if (shard.id == chosen)
+                reason = withMachineWords(*bridge.snapshot(), engineText(shard.intervalReason));
     QString words = coloured(tokens.actual, QObject::tr("\u2014 %1").arg(interval));
     const int room = panel.width() / 2;
     // The inspector shows a reason that does not fit here.

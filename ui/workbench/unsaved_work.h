@@ -17,4 +17,8 @@ struct UnsavedWork {
     friend bool operator==(const UnsavedWork&, const UnsavedWork&) = default;
 };
 
+class Workbench;
+UnsavedWork unsavedWorkOf(const Workbench& bench);
+void restoreWork(Workbench& bench, const UnsavedWork& work);
+
 }  // namespace foreshard::ui

@@ -255,8 +255,6 @@ bool Workbench::confirmDiscard()
            || askToDiscard(this, tr("Discard the ad hoc queries?"));
 }
 
-bool Workbench::isModified() const { return typedDraft() != opened_.stored; }
-
 void Workbench::load(const JobDraft& job, const std::optional<SavedCluster>& origin)
 {
     ++loads_;

@@ -35,11 +35,11 @@ public:
     // False: the user has chosen to keep unsaved changes instead.
     bool edit(const JobDraft& draft, const std::optional<SavedCluster>& origin = {});
     void showLine(int line);  // of the job's SQL
-    UnsavedWork unsaved() const;
-    void restore(const UnsavedWork& work);
+    friend UnsavedWork unsavedWorkOf(const Workbench& bench);
+    friend void restoreWork(Workbench& bench, const UnsavedWork& work);
     // Asks, and blocks, if the job or an ad hoc query would be lost. Call it before closing.
     bool confirmDiscard();
-    bool isModified() const;
+    bool isModified() const { return typedDraft() != opened_.stored; }
     JobDraft draft() const;
 
 Q_SIGNALS:

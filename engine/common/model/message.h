@@ -10,6 +10,7 @@
 #include "engine/common/model/dead_letter.h"
 #include "engine/common/model/load.h"
 #include "engine/common/model/output.h"
+#include "engine/common/model/producer_messages.h"
 #include "engine/common/model/record_cost.h"
 #include "engine/common/model/scaling/offered_load.h"
 #include "engine/common/model/snapshot_change.h"
@@ -271,20 +272,6 @@ struct ScrubReply {
     CheckpointId bad;  // 0: none
     Errc code = Errc::kCorrupt;
     std::string text;
-};
-// producer -> source: the next lines of a producer, each with its end; numbered from 1 on.
-struct Produce {
-    std::uint64_t producer = 0;  // drawn at random by each
-    std::uint64_t n = 0;         // 0: its farewell
-    std::uint64_t oldest = 0;    // of its numbers that are not acknowledged
-    Bytes lines;
-};
-// source -> producer: everything up to n is durable; or n was refused, and so is all behind it.
-struct Produced {
-    std::uint64_t producer = 0;
-    std::uint64_t n = 0;
-    std::optional<Error> failure;
-    std::uint64_t credit = 0;  // bytes that the producer may have under way behind n
 };
 struct Stop {};
 

@@ -18,6 +18,7 @@
 #include "engine/common/model/proposal.h"
 #include "engine/common/model/protocol.h"
 #include "engine/common/model/raft_role.h"
+#include "engine/common/model/raft_snapshot.h"
 #include "engine/common/model/record.h"
 #include "engine/common/model/savepoint.h"
 #include "engine/common/model/scaling/autoscale.h"
@@ -132,25 +133,6 @@ struct NodeSnapshot {
     Ppm speed = 0;  // measured; kOneNode: it takes for a record what nodes usually do; 0: unknown
     std::uint64_t residentBytes = 0;  // memory that the state of its shards uses
     std::uint64_t spilledBytes = 0;   // size of their state files
-};
-
-struct RaftMemberSnapshot {
-    std::uint32_t id = 0;
-    RaftRole role = RaftRole::kFollower;
-    LogIndex match = 0;
-    std::int64_t lastHeardMs = 0;
-};
-
-struct RaftSnapshot {
-    std::uint64_t term = 0;
-    std::uint32_t leader = 0;
-    LogIndex commit = 0;
-    LogIndex applied = 0;
-    std::vector<RaftMemberSnapshot> members;
-    std::vector<AssignmentEntry> recent;  // newest last, at most 64
-    std::vector<LeaderTerm> terms = {};   // newest last; empty if the log is not replicated
-    bool etcd = false;                    // etcd stores the log and elects the leader
-    bool externalMembers = false;         // only member 0 can run control
 };
 
 struct RecoverySnapshot {

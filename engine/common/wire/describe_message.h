@@ -3,6 +3,7 @@
 #include "engine/common/model/message.h"
 #include "engine/common/wire/describe_command.h"
 #include "engine/common/wire/describe_output.h"
+#include "engine/common/wire/describe_producer.h"
 #include "engine/common/wire/describe_snapshot.h"
 
 namespace foreshard {
@@ -239,22 +240,6 @@ FS_MESSAGE(NodeReport)
     FS_DETAIL(residentBytes, ResidentBytes);
     FS_DETAIL(spilledBytes, SpilledBytes);
     FS_DETAIL(time, Time);
-}
-
-FS_MESSAGE(Produce)
-{
-    FS_FIELD(producer, Producer);
-    FS_FIELD(n, N);
-    FS_FIELD(oldest, Oldest);
-    FS_DETAIL(lines, Lines);
-}
-
-FS_MESSAGE(Produced)
-{
-    FS_FIELD(producer, Producer);
-    FS_FIELD(n, N);
-    FS_FAILURE(failure, Failure);
-    FS_DETAIL(credit, Credit);
 }
 
 FS_MESSAGE(PredictRequest)

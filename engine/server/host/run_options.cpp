@@ -351,6 +351,13 @@ Status chooseProvisioner(const RunWords& words, ControlOptions& control)
     return {};
 }
 
+Result<AlertSettings> alertSettingsOfRun(const RunWords& words)
+{
+    FS_TRY(AlertSettings settings, alertSettingsOf(words.alerts));
+    settings.isBatch = words.untilEnd;
+    return settings;
+}
+
 }  // namespace
 
 Status useScenario(RunWords& words)
@@ -496,8 +503,7 @@ Result<EngineHostOptions> engineOptions(const RunWords& words, const StreamSchem
                        "1 to " + std::to_string(kSlotCount));
     }
     FS_TRY_STATUS(chooseProvisioner(words, control));
-    FS_TRY(options.alerts, alertSettingsOf(words.alerts));
-    options.alerts.isBatch = words.untilEnd;
+    FS_TRY(options.alerts, alertSettingsOfRun(words));
     FS_TRY_STATUS(checkEndpoints(words));
     FS_TRY_STATUS(chooseModel(words, options));
     options.modulePaths = predictorModulePaths();

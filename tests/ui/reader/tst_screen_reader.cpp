@@ -191,6 +191,7 @@ private:
             {"Heatmap", "Shards"},   {"Charts", "Shards"},   {"Raft", "Cluster"}};
         if (view == "Timeline") return presses("check box|Checkpoints|");
         if (!presses("check box|" + pageOfTab.value(view, view) + '|')) return false;
+        if (view == "Streams") return presses("push button|Source|");
         return !pageOfTab.contains(view) || presses("page tab|" + view + '|');
     }
     bool focuses(const QByteArray& pattern)

@@ -134,7 +134,7 @@ private Q_SLOTS:
     void levelOfDetail_zoomedIn_showsThePhases();
     void hitTest_nearABar_findsTheNearest();
     void neighbour_atTheEnds_holds();
-    void paint_ofManyLanes_drawsOneShapeABar_andThreeWordsALane();
+    void paint_ofManyLanes_drawsOneShapeABar_andFiveWordsALane();
     void paint_manyBarsPerPixel_drawsNoMoreThanThePixels();
     void paint_zoomedIn_drawsOnlyWhatIsSeen();
     void ctrlWheel_overTheStrip_zoomsAtThePointer();
@@ -365,9 +365,9 @@ void TimelineTest::neighbour_atTheEnds_holds()
     QCOMPARE(neighbour(lane, CheckpointId{77}, 1)->id.value, std::uint64_t{3});
 }
 
-void TimelineTest::paint_ofManyLanes_drawsOneShapeABar_andThreeWordsALane()
+void TimelineTest::paint_ofManyLanes_drawsOneShapeABar_andFiveWordsALane()
 {
-    constexpr std::size_t kWords = 192;  // number, class and interval of 64 lanes
+    constexpr std::size_t kWords = 320;  // number, class, interval, forecast and replay of 64 lanes
     FullStrip strip{64, 10'000, 1920};
     const std::size_t bars = strip.widget.scene().barCount();
     QVERIFY(bars >= 10'000);
