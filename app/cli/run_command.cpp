@@ -342,7 +342,10 @@ int closeEngine(ServedEngine& engine, int code)
     if (!outcome.ok() && outcome.error().code == Errc::kTimeout) leaveAtOnce(code);
     engine.server.reset();
     // Everything durable is closed now; a model that never ends must not keep the process.
-    const bool isIdle = host.close();
+    const Error failure{Errc::kInvalid,
+                        "the run ends with an error, such as too many rejected "
+                        "rows: see its last lines"};
+    const bool isIdle = host.close(code != 0 ? failure : Status());
     if (outcome.ok() && !host.outcome().ok()) code = reportError(host.outcome().error());
     if (!isIdle) leaveAtOnce(code);
     return code;

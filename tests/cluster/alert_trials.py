@@ -1,7 +1,7 @@
 """Planted faults are named and notified, and a healthy job is not.
 
-Run `./dev cluster AlertProcess`, `AlertCluster`, `AlertCalm` or `AlertMaintenance` as root on an
-idle machine. FORESHARD_SECONDS is the length of the calm run.
+Run `./dev cluster AlertProcess`, `AlertCluster`, `AlertWatching`, `AlertCalm` or
+`AlertMaintenance` as root on an idle machine. FORESHARD_SECONDS is the length of the calm run.
 """
 import json
 import math
@@ -142,6 +142,24 @@ class AlertCluster(Faults, AlertingTest):
         for machine in self.machines[:2]:
             machine.end()
         self.named("no-quorum")
+
+
+class AlertWatching(AlertingTest):
+    ON_CLUSTER = True
+
+    def test_reading_the_history_causes_no_election(self):
+        groups = [CpuGroup(self, host.name) for host in self.own_hosts]
+        self.rate = 50
+        self.begin()
+        for machine, group in zip(self.machines, groups):
+            for pid in subprocess.check_output(["pgrep", "-f", f"{machine.data}[ /]"]).split():
+                (group.path / "cgroup.procs").write_bytes(pid)
+            group.limit(0.1)
+        term = self.wait_for(lambda: self.ask("status"))["raft"]["term"]
+        for _ in range(20):
+            self.assertEqual(self.ctl("samples").returncode, 0)
+            time.sleep(2)
+        self.assertEqual(self.ask("status")["raft"]["term"], term)
 
 
 class AlertCalm(AlertingTest):

@@ -43,8 +43,8 @@ class OneProcess(AlertingTest):
     def test_a_command_learns_of_a_failure_before_the_engine_exits(self):
         self.append("in.csv", "k,v", "a,1", "b,many", "c,more")
         self.finish("--source", "csv:in.csv", "--key", "k", "--value", "v", "--max-rejects", 1,
-                    "--alert-to", "exec:cat > alert.json", code=1)
-        alert = json.loads(self.read("alert.json"))
+                    "--alert-to", "exec:cat >> alerts.jsonl", code=1)
+        alert = json.loads(self.read("alerts.jsonl").splitlines()[-1])
         self.assertEqual(alert["job"], "data")
         self.assertEqual(alert["incident"]["causes"][0]["code"], "engine-failed")
 

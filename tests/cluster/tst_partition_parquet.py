@@ -59,7 +59,11 @@ class PartitionParquet(GenerationTest):
             machine.end(signal.SIGTERM)
         next(self.out.rglob("*.parquet")).unlink()
         self.machines[0].call("resink")
-        assert_folder(self, self.out, order_rows(self.sent)[50:])
+        # The last machine stops without a quorum, so rows may follow its newest checkpoints.
+        self.assertTrue(read_folder(self.out))
+        for machine in self.machines:
+            machine.start()
+        self.await_rows(order_rows(self.sent)[50:])
 
     def test_a_replaced_file_is_not_reprocessed_without_confirmation(self):
         path = self.folder / "in.parquet"

@@ -30,7 +30,10 @@ double SampleScript::rate() const
 {
     if (state_.step == SampleStep::kStarting) return enteredAt_ ? kSampleFirstRate : 0;
     if (state_.step == SampleStep::kEnded) return 0;
-    return bursts_ ? burstRate_ : burstRate_ / kSampleBurstFactor;
+    // A computer without a spare processor catches up only when the orders pause.
+    if (state_.step == SampleStep::kBurst || state_.step == SampleStep::kRelief)
+        return bursts_ ? burstRate_ : 0;
+    return burstRate_ / kSampleBurstFactor;
 }
 
 void SampleScript::enter(SampleStep step, Instant now)
@@ -93,7 +96,7 @@ std::optional<CommandBody> SampleScript::observe(Instant now, const ClusterSnaps
             if (!bursts_ && isCaughtUp) enter(SampleStep::kFailure, now);
             break;
         case SampleStep::kRelief:
-            bursts_ = spent < 1min;  // a computer without a spare processor catches up only then
+            bursts_ = spent < 1min;
             if (spent < kSampleReliefFor || !isCaughtUp) break;
             enter(SampleStep::kFailure, now);
             if (status.capacity.expectations.empty()) break;

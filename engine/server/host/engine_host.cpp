@@ -240,7 +240,7 @@ void EngineHost::stopStrands()
     if (history_) history_->stop();
 }
 
-bool EngineHost::close()
+bool EngineHost::close(const Status& verdict)
 {
     model_.callOff();  // so that the predictor's strand comes back from it
     background_.learner.callOff();
@@ -248,7 +248,7 @@ bool EngineHost::close()
     if (parts_ && parts_->query() != nullptr) parts_->query()->end();
     stopStrands();
     if (history_ && state() == EngineState::kDone) history_->sampleStages();
-    if (background_.alerts) background_.alerts->stop(outcome());
+    if (background_.alerts) background_.alerts->stop(outcome().ok() ? verdict : outcome());
     if (disk_) disk_->endWork();
     // No strand runs any more, so the parts may be destroyed on this thread; the doors follow.
     const bool began = parts_ && parts_->began();

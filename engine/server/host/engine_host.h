@@ -84,8 +84,9 @@ public:
 
     // Ends all parts in order and leaves the data directory closed. False when the model is still
     // running, which nothing waits for: the process must end with _exit then. May be called again;
-    // of the others only outcome() and state() may be called after it.
-    bool close();
+    // of the others only outcome() and state() may be called after it. A failed `verdict` of
+    // the caller is notified as the engine's failure.
+    bool close(const Status& verdict = {});
 
     // While LibTorch is loaded, no other thread can load a library: a window wants to be first.
     // REQUIRES: `predictorWaits`; once, on the thread that closes the engine.

@@ -1,8 +1,8 @@
 // The real console: its sample, its first screens, and what survives a kill.
+#include "app/console/demo/sample_script.h"
+#include "engine/common/model/scaling/recovery_target.h"
 #include "tests/app/console/console_rig.h"
-#include "ui/board/board_view.h"
-#include "ui/bridge/sample_story.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/sample_texts.h"
 #include "ui/workbench/editor_panel.h"
 #include "ui/workbench/sql_editor.h"
 
@@ -32,37 +32,58 @@ class FirstMinuteTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
-    void sample_shortensTheHotInterval_andWaitsForTheDragAndTheKill()
+    void sample_beginsWithTwoBusyShardsOnOneNode()
     {
         ConsoleRig rig;
         QVERIFY(rig.says("Foreshard runs SQL on streams"));
         QVERIFY(rig.press("Try a sample"));
-        const EngineBridge& bridge = rig.bridge({});
-        const auto& story =
-            dynamic_cast<SampleStory&>(*rig.console->entries().find({})->backend->story);
-        QVERIFY(rig.says("3 of 4: Drag shard"));
-        const SnapshotPtr now = bridge.newest();
-        const ShardSnapshot& hot = *itemWithId(now->shards, story.state().hot);
-        QCOMPARE(now->capacity.expectations.size(), 1U);
-        QCOMPARE(now->movesDone, 0U);
-        QVERIFY(std::ranges::max(now->shards, {}, &ShardSnapshot::intervalMs).intervalMs
-                > 2 * hot.intervalMs);
+        QVERIFY(rig.says("1 of 4"));
+        QCOMPARE(rig.window().current()->currentView(), u"board"_s);
+        const SnapshotPtr now = rig.bridge({}).newest();
+        QVERIFY(isTargetPolicy(now->policy) && now->balance == BalanceMode::kPropose);
+        std::vector<ShardSnapshot> shards = now->shards;
+        std::erase_if(shards, [](const ShardSnapshot& one) { return one.stage != 1; });
+        std::ranges::sort(shards, std::greater<>(), &ShardSnapshot::recordsIn);
+        QCOMPARE(shards.at(0).node, shards.at(1).node);
+        QVERIFY(shards.at(1).recordsIn > 2 * shards.at(2).recordsIn);
+    }
 
-        const ShardBoard& board = rig.window().current()->boardView().board();
-        const QPoint target = board.columnRect({1 - hot.node.value}).center();
-        QTest::mousePress(board.viewport(), Qt::LeftButton, {}, board.cardRect(hot.id).center());
-        QTest::mouseMove(board.viewport(), target);
-        QTest::mouseRelease(board.viewport(), Qt::LeftButton, {}, target);
-        // A busy computer makes the console warn of an overload.
-        if (rig.window().current()->messages().asking())
-            QVERIFY(rig.press(qPrintable(u"Move shard %1"_s.arg(hot.id.value))));
-        QVERIFY(rig.says("The shard has moved"));
-        QTRY_VERIFY_WITH_TIMEOUT(story.state().step == SampleStep::kFailure, 240'000);
-        QVERIFY(rig.press(qPrintable(u"Kill node %1"_s.arg(1 - hot.node.value))));
-        for (auto* button : rig.window().current()->messages().findChildren<QPushButton*>())
-            if (button->text().startsWith(u"Kill")) button->click();
-        QVERIFY(rig.says("4 of 4: Recovered in"));
-        QCOMPARE(bridge.newest()->drills.back().framesLost, 0U);
+    void script_announcesItsBurst_andLeavesTheDragToTheUser()
+    {
+        ClusterSnapshot status;
+        status.state = EngineState::kRunning;
+        for (std::uint32_t id = 0; id < 3; ++id) {
+            ShardSnapshot& shard = status.shards.emplace_back();
+            shard.id = {id};
+            shard.actual = static_cast<Ppm>(1000 * id);
+            shard.recordsPerSecond = 10;
+            shard.nanosPerRecord = 1e6;
+        }
+        SampleScript script;
+        std::vector<CommandBody> sent;
+        Instant now;
+        const auto play = [&](int seconds) {
+            for (; seconds > 0; --seconds)
+                if (const auto body = script.observe(now = now + 1s, status)) sent.push_back(*body);
+            return script.state().step;
+        };
+        QCOMPARE(play(25), SampleStep::kForecast);
+        const double calmRate = script.rate();
+        QCOMPARE(script.state().hot, ShardId{2});
+        status.flow.lagMs = 4000;
+        QCOMPARE(play(60), SampleStep::kBurst);
+        QCOMPARE(script.rate(), std::get<ExpectCommand>(sent.back()).factor * calmRate);
+        QVERIFY(script.rate() > 1000 && script.rate() < 1300);
+        status.shards[2].node = {1};
+        QCOMPARE(play(120), SampleStep::kRelief);
+        QCOMPARE(script.rate(), 0.0);
+        status.flow.lagMs = 0;
+        QCOMPARE(play(1), SampleStep::kFailure);
+        QCOMPARE(sent.size(), 2U);
+
+        status.policy = targetPolicy(1000);
+        status.drills = {{.over = true, .totalMs = 1200}};
+        QVERIFY(sampleCaption(script.state(), status).title.contains(u"misses the target of 1 s"));
     }
 
     void unsavedSqlAndOpenEntries_surviveAKill()

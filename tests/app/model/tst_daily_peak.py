@@ -23,7 +23,8 @@ class DailyPeak(ProgramTest):
     def test_three_members_and_a_peak_on_each_earlier_day(self):
         self.start("--scenario", "daily-peak", "--source", "synth:shop?rate=200")
         self.wait_for(self.is_prepared)
-        self.assertEqual(len(self.wait_for(self.status)["raft"]["members"]), 3)
+        # During an election, the status lists one member.
+        self.wait_for(lambda: len(self.wait_for(self.status)["raft"]["members"]) == 3)
         minutes = self.wait_for(self.earlier_days)
         for day in range(5):
             loads = [minute["load"] for minute in minutes[1440 * day:1440 * (day + 1)]]

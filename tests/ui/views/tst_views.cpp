@@ -288,8 +288,7 @@ void ViewsTest::charts_showTheShardTimeAndTableThatAreChosen()
     view.resize(1280, 800);
     view.show();
     for (auto* box : view.findChildren<QComboBox*>())
-        if (box->accessibleName() == QStringLiteral("Shard or node shown"))
-            Q_EMIT box->activated(7);
+        if (box->accessibleName() == QStringLiteral("Shown in the chart")) Q_EMIT box->activated(7);
     QCOMPARE(bench.bridge.selectedShard(), std::optional(ShardId{7}));
     const WallMillis now = bench.bridge.snapshot()->wallMs;
     Q_EMIT view.findChild<LoadChartsPanel*>()->rangeDragged(now - 6'000, now - 2'000);
