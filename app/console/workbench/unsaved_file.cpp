@@ -59,7 +59,8 @@ std::unique_ptr<QLockFile> lockUnsaved(const QString& path)
 UnsavedFile::UnsavedFile(const QString& folder) : folder_(folder)
 {
     const QDir all(folder);
-    for (const QFileInfo& one : all.entryInfoList({QStringLiteral("*.json")}, {}, QDir::Time)) {
+    const QStringList pattern{QStringLiteral("*.json")};
+    for (const QFileInfo& one : all.entryInfoList(pattern, QDir::Files, QDir::Time)) {
         path_ = one.filePath();
         lock_ = lockUnsaved(path_);
         if (lock_) stored_ = left_ = readUnsaved(path_);

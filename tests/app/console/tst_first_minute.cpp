@@ -106,6 +106,7 @@ private Q_SLOTS:
         QDir(next.home.filePath(u"foreshard"_s)).removeRecursively();
         copyFiles(rig.home.path(), next.home.path());
         next.reopen();
+        QVERIFY(next.window().findChild<EditorPanel*>() != nullptr);
         QCOMPARE(next.window().findChild<EditorPanel*>()->job().sql(), sql);
         QVERIFY(next.console->entries().find(entry) != nullptr);
 
