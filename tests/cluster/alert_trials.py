@@ -2,6 +2,7 @@
 
 Run `./dev cluster AlertProcess`, `AlertCluster`, `AlertWatching`, `AlertCalm` or
 `AlertMaintenance` as root on an idle machine. FORESHARD_SECONDS is the length of the calm run.
+Lower FORESHARD_COST on a computer that is too slow to clear the backlog.
 """
 import json
 import math
@@ -118,7 +119,7 @@ class Faults:
 
 class AlertProcess(Faults, AlertingTest):
     def test_the_end_of_a_backlog(self):
-        self.change = lambda row: row | {"cost": 150_000}
+        self.change = lambda row: row | {"cost": asked("COST", 150_000)}
         self.begin(SCORED, nodes=1)
         self.engine.send_signal(signal.SIGSTOP)
         time.sleep(40)

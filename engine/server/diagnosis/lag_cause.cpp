@@ -67,7 +67,7 @@ public:
                        .line = top_.line};
     }
 
-    Cause multiplyingJoin() const
+    Cause multiplyingJoin(double fanOutMin) const
     {
         const auto& now = trend_.newest().stages;
         const auto& before = trend_.ago(kFanOutWindowMs).stages;
@@ -75,7 +75,7 @@ public:
             const StageSnapshot& stage = status_.stages[i];
             const double in = std::max(1.0, now[i].first - before[i].first);
             const double out = now[i].second - before[i].second;
-            if (!stage.joins || out < kFanOutMin * in) continue;
+            if (!stage.joins || out < fanOutMin * in) continue;
             return Finding{.code = finding::kMultiplyingJoin,
                            .text = "the join of " + stageName(stage.number) + " emits "
                                    + std::to_string(std::llround(out / in))
@@ -245,8 +245,10 @@ std::optional<Finding> expensiveSpilling(const ClusterSnapshot& status, bool isB
 Finding causeOfLag(const ClusterSnapshot& status, const FlowTrend& trend)
 {
     const LagAnalysis analysis(status, trend);
+    // Machines that share a computer starve each other when their work explodes.
+    if (Cause cause = analysis.multiplyingJoin(10 * kFanOutMin)) return *cause;
     if (Cause cause = starvedMachine(status.time)) return *cause;
-    if (Cause cause = analysis.multiplyingJoin()) return *cause;
+    if (Cause cause = analysis.multiplyingJoin(kFanOutMin)) return *cause;
     if (Cause cause = analysis.slowSink()) return *cause;
     if (Cause cause = analysis.slowFunction()) return *cause;
     if (Cause cause = expensiveSpilling(status, true)) return *cause;

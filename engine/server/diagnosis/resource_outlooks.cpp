@@ -73,9 +73,14 @@ std::optional<Outlook> backlogOutlook(const FlowTrend& trend, const InputForecas
                * (speeds->done
                   - factor * (isSoon ? speeds->arriving : input.at(ahead, speeds->arriving)));
     });
+    // A difference within the noise of the two rates would give any time.
+    constexpr double kSurplusMin = 1.05;
+    const bool keepsPace = !input.curve && speeds->done < kSurplusMin * speeds->arriving;
+    if (keepsPace) outlook.atMs = 0;
     outlook.text = outlook.atMs == 0 ? "at this speed, the backlog will not be cleared within a day"
                                      : "the backlog will be cleared in about "
                                            + spokenSpan(outlook.atMs - input.nowMs);
+    if (keepsPace) outlook.text = "the backlog is not shrinking";
     outlook.accuracy = timeAccuracy(input, input.scores.catchUpError);
     return outlook;
 }
