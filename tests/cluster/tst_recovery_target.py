@@ -56,7 +56,8 @@ class RecoveryTarget(PartitionedTest):
             return {one["id"]: one["last_checkpoint"] for one in self.running()["shards"]}
 
         def new_checkpoint(shard, after):
-            self.wait_for(lambda: not self.leader().ctl("checkpoint", shard, check=False).returncode)
+            self.wait_for(
+                lambda: not self.leader().ctl("checkpoint", shard, check=False).returncode)
             self.wait_for(lambda: (checkpoints().get(shard) or {"id": 0})["id"] > after)
             return checkpoints()[shard]
 

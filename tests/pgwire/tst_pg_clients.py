@@ -31,7 +31,8 @@ class Clients(ServingTest):
     def test_psql_describes_views_and_status_tables(self):
         views = "public|sales|view|foreshard\npublic|spent|view|foreshard\n"
         tables = "".join(f"foreshard|{name}|table|foreshard\n"
-                         for name in ("checkpoints", "findings", "forecasts", "incidents", "shards"))
+                         for name in ("checkpoints", "findings", "forecasts", "incidents",
+                                      "shards"))
         for command, expected in {
                 r"\dv": views, r"\dt": tables, r"\d": tables + views, r"\di": "", r"\df": "",
                 r"\d spent": "customer|text|||\norders|bigint|||\ntotal|numeric|||\n",

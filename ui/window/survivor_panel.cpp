@@ -8,8 +8,6 @@
 #include <QPlainTextEdit>
 #include <QScrollBar>
 
-#include <ranges>
-
 namespace foreshard::ui {
 namespace {
 
@@ -23,9 +21,10 @@ QString survivorFacts(const ClusterSnapshot& status)
                           : QObject::tr("\u2715 %1 at %2: no contact"))
                      .arg(plainText(one.name), plainText(one.address));
     }
-    for (const Incident& one : status.diagnosis.incidents | std::views::reverse)
-        lines << QString() << QObject::tr("Incident, %1").arg(incidentSpanText(one))
-              << incidentText(one);
+    const std::vector<Incident>& incidents = status.diagnosis.incidents;
+    for (auto one = incidents.rbegin(); one != incidents.rend(); ++one)
+        lines << QString() << QObject::tr("Incident, %1").arg(incidentSpanText(*one))
+              << incidentText(*one);
     return lines.join(u'\n');
 }
 

@@ -81,6 +81,7 @@ private Q_SLOTS:
         PipelineGraph graph(theme, &page);
         graph.resize(1048, 100);
         std::vector<PipelineNode> nodes;
+        nodes.reserve(16);
         for (int i = 0; i < 16; ++i)
             nodes.push_back({{.title = u"shelves: aggregate"_s,
                               .details = {u"aggregate by shop and item"_s},
