@@ -2,6 +2,7 @@
 
 Run `./dev cluster Balance` as root on an idle machine. Variables: FORESHARD_CORES of each machine,
 FORESHARD_RATE of the rows, FORESHARD_DEMAND of the busy machine, and FORESHARD_PREDICTOR.
+FORESHARD_LENGTH fixes the length of the expensive reviews, so that runs can be compared.
 """
 import contextlib
 import json
@@ -37,7 +38,7 @@ class Balance(PartitionedTest):
     def begin(self, is_announced=False, **settings):
         self.orders, self.sent, self.length = NatsOrders(self), [], SHORT_REVIEW
         self.rate, self.peak_lag, hosts = asked("RATE", 400), 0, self.hosts(3)
-        length = self.overloading_length()
+        length = asked("LENGTH", 0) or self.overloading_length()
         groups = [CpuGroup(self, host.name) for host in hosts]
         self.start_cluster(roles=("edge",) * 3, hosts=hosts, shards=None,
                            query=JOB.format(uri=self.orders.uri, folder=self.folder, score=SCORE),
@@ -68,7 +69,7 @@ class Balance(PartitionedTest):
         self.sender.join()
 
     def overloading_length(self):
-        """The reviews for which the function alone needs more than the busy machine has."""
+        """The reviews for which the function and the engine overload only the busy machine."""
         rows, long_review, seconds = 200, 10_000, []
         for length in SHORT_REVIEW, long_review:
             self.append(f"{length}.jsonl", *[json.dumps({"review": "x" * length})] * rows)
@@ -79,7 +80,7 @@ class Balance(PartitionedTest):
             seconds.append(resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before)
         per_character = (seconds[1] - seconds[0]) / rows / (long_review - SHORT_REVIEW)
         busy_rate = self.rate * BUSY_SHARE
-        return round(asked("DEMAND", 1.15) * asked("CORES", 0.5) / busy_rate / per_character)
+        return round(asked("DEMAND", 0.85) * asked("CORES", 0.5) / busy_rate / per_character)
 
     def raise_cost(self, length, is_announced):
         self.report("short reviews")
@@ -122,8 +123,9 @@ class Balance(PartitionedTest):
         self.wait_for(lambda: self.lag() > BEHIND_SECONDS, 120)
         self.report("behind")
         status = self.running()
-        shard = max(status["shards"], key=lambda one: one["actual"])
-        node = min(status["nodes"], key=lambda one: one["load"])
+        node, *_, busiest = sorted(status["nodes"], key=lambda one: one["load"])
+        shard = max((one for one in status["shards"] if one["node"] == busiest["id"]),
+                    key=lambda one: one["actual"])
         tell(self.leader().ctl("move", shard["id"], node["id"]).stdout.strip())
         self.await_relief()
 
