@@ -70,8 +70,13 @@ class RecoveryTarget(PartitionedTest):
         self.machines[1].end()
         self.running()
 
+        def applied(status, shard):
+            return sum(one["records_applied"] for one in status["shards"] if one["id"] == shard)
         for shard, old in before.items():
-            self.assertEqual(new_checkpoint(shard, old["id"])["keys"], 0)
+            keys = new_checkpoint(shard, old["id"])["keys"]
+            if keys:  # the seed row of an aggregate without keys may arrive after the failover
+                self.assertEqual(keys, 1)
+                self.running(lambda now, id=shard: applied(now, id) > applied(status, id))
         self.orders.send(1)
         self.assert_results("c\n501\n")
 
