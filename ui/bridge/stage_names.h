@@ -13,7 +13,7 @@ inline QStringList stageNamesOf(const ClusterSnapshot& snapshot)
     return QStringList{QObject::tr("source")} + stageTitles(snapshot.stages);
 }
 
-// A deployment numbers the stages anew, and the names of earlier versions are not kept.
+// A deployment renumbers the stages, and the stage names of earlier versions are not stored.
 inline QStringList stageNamesAt(const ClusterSnapshot& newest, WallMillis at)
 {
     QStringList names = stageNamesOf(newest);
