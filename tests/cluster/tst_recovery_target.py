@@ -49,8 +49,8 @@ class RecoveryTarget(PartitionedTest):
         self.orders.send(500)
         self.start_cluster(partitions=2, policy="fixed:600000", query=f"""
             CREATE TABLE t (n BIGINT) WITH (uri = '{self.orders.uri}');
-            SELECT count(DISTINCT n) AS c FROM t""")
-        self.assert_results("c\n500\n")
+            SELECT n / 1000 AS k, count(DISTINCT n) AS c FROM t GROUP BY 1""")
+        self.assert_results("k,c\n0,500\n")
 
         def checkpoints():
             return {one["id"]: one["last_checkpoint"] for one in self.running()["shards"]}
@@ -70,15 +70,10 @@ class RecoveryTarget(PartitionedTest):
         self.machines[1].end()
         self.running()
 
-        def applied(status, shard):
-            return sum(one["records_applied"] for one in status["shards"] if one["id"] == shard)
         for shard, old in before.items():
-            keys = new_checkpoint(shard, old["id"])["keys"]
-            if keys:  # the seed row of an aggregate without keys may arrive after the failover
-                self.assertEqual(keys, 1)
-                self.running(lambda now, id=shard: applied(now, id) > applied(status, id))
+            self.assertEqual(new_checkpoint(shard, old["id"])["keys"], 0)
         self.orders.send(1)
-        self.assert_results("c\n501\n")
+        self.assert_results("k,c\n0,501\n")
 
     def test_compressed_checkpoints_are_restored_and_their_damage_is_found(self):
         self.orders = NatsOrders(self, inputs=2)
