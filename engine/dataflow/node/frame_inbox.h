@@ -1,7 +1,7 @@
 #pragma once
-// The frames that wait on a node. Frames are served in order of arrival, except those that a
-// restored shard replays: a full window of them would delay every other shard of the node. Deferred
-// frames get the idle time, and at least a fifth of a busy node. Pure.
+// The frames that wait on a node. Frames are served in order of arrival, except those of a function
+// stage and those that a restored shard replays: a full window of them would delay every other
+// shard of the node. Deferred frames get the idle time, and at least a fifth of a busy node. Pure.
 #include "engine/common/base/ids.h"
 #include "engine/common/base/shared_bytes.h"
 #include "engine/common/base/time.h"
@@ -17,6 +17,9 @@ public:
     void push(SharedBytes frame) { arrived_.push_back(std::move(frame)); }
     std::size_t size() const { return arrived_.size() + deferred_.size(); }
     bool empty() const { return size() == 0; }
+    // Another frame that is not deferred follows the one from next().
+    bool hasPromptSuccessor() const { return arrived_.size() > (servesDeferred_ ? 0U : 1U); }
+    bool servesDeferred() const { return servesDeferred_; }
 
     // The frame stays in the inbox until pop(). REQUIRES: !empty().
     const SharedBytes& next(Instant now)
@@ -26,9 +29,9 @@ public:
         return servesDeferred_ ? deferred_.front().second : arrived_.front();
     }
     // True if the frame from next() must wait; it then comes again later. Call pop() either way.
-    bool defer(ShardId shard, bool isReplayed)
+    bool defer(ShardId shard, bool isSlow)
     {
-        if (servesDeferred_ || (!isReplayed && !deferredOf_.contains(shard))) return false;
+        if (servesDeferred_ || (!isSlow && !deferredOf_.contains(shard))) return false;
         deferred_.emplace_back(shard, arrived_.front());
         ++deferredOf_[shard];
         return true;

@@ -113,7 +113,7 @@ void NodeDriver::say(const char* to, const Message& message)
     }
     // Each would wake the edge. Those of the frames that came together go together.
     applied_.push_back(encode(message));
-    if (applied_.size() >= kAppliedAtOnce || inbox_.size() <= 1) sayApplied();
+    if (applied_.size() >= kAppliedAtOnce || !inbox_.hasPromptSuccessor()) sayApplied();
 }
 
 void NodeDriver::sayApplied()
@@ -201,6 +201,7 @@ void NodeDriver::applyNextFrame()
 {
     if (inbox_.empty()) return;  // the leader has changed
     SharedBytes message = inbox_.next(env_.strand.now());
+    if (inbox_.servesDeferred()) sayApplied();
     Result<SharedFrame> frame = (options_.sharesEdgeMemory ? openOwnFrame : openFrame)(message);
     if (frame.ok()) {  // a frame that was damaged on its way is sent again by the edge
         if (options_.edgeAhead != nullptr) frame->header.dueAt.nanos -= *options_.edgeAhead;
@@ -208,7 +209,9 @@ void NodeDriver::applyNextFrame()
         const bool wanted = it != shards_.end() && !it->second->fenced() && !it->second->gaveUp();
         const bool replayed = wanted && it->second->assigned().cause == RestoreCause::kRestore
                               && frame->header.wallMs < env_.strand.wallNow() - kReplayedAfterMs;
-        const bool applies = wanted && !inbox_.defer(it->first, replayed);
+        const bool isSlow =
+            replayed || (wanted && options_.job->isFunctionStage(it->second->assigned().stage));
+        const bool applies = wanted && !inbox_.defer(it->first, isSlow);
         if (applies) it->second->onFrame(*frame);
         if (wanted && it->second->gone()) return;
         if (applies && frame->header.records > 0) applying_.recent.addFrame(std::move(message));

@@ -86,6 +86,7 @@ public:
     }
     // Whether the job has this stage, and the stage can decode the payload.
     virtual bool acceptsFrame(std::uint32_t stage, BytesView payload) const = 0;
+    virtual bool isFunctionStage(std::uint32_t /*stage*/) const { return false; }
 
     virtual OutputRoute routeOf(std::uint32_t stage) const = 0;
     // `name` selects one of description().outputs, if there are any. kInvalid.

@@ -5,6 +5,7 @@
 #include "engine/common/wire/column_codec.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/compiled/stage_applier.h"
+#include "engine/query/pipeline/function_stage.h"
 #include "engine/query/pipeline/operators/enum_texts.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/output_mode.h"
@@ -138,6 +139,11 @@ public:
         sql::StageFrame input;
         return stage <= description_.stages.size()
                && sql::decodeStageFrame(payload, plan_->compiled(stage).stage(), input).ok();
+    }
+
+    bool isFunctionStage(std::uint32_t stage) const override
+    {
+        return stage > 0 && sql::isFunctionStage(plan_->compiled(stage).stage());
     }
 
     OutputRoute routeOf(std::uint32_t stage) const override
