@@ -65,7 +65,7 @@ public:
                 say("the bundle lacks a log: " + log.error().message, Tone::kWarning);
         }
         if (!connection_.dryRun) {
-            WholeFile file("support bundle", path, "the file's name");
+            WholeFile file("support bundle", path, "folder");
             FS_TRY_STATUS(file.write(supportBundleOf(status, logs)));
             FS_TRY_STATUS(file.finish());
         }

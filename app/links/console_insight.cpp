@@ -69,7 +69,7 @@ Status saveSupportBundle(const ClusterSnapshot& status, const ui::AskEngine& ask
         const Result<CommandReply> reply = ask(command, std::chrono::seconds(5));
         if (reply.ok()) logs[survivor.empty() ? machine : reply->message] = reply->log;
     }
-    WholeFile file("support bundle", path, "the folder");
+    WholeFile file("support bundle", path, "folder");
     FS_TRY_STATUS(file.write(supportBundleOf(status, logs)));
     return file.finish();
 }

@@ -144,6 +144,16 @@ class AlertCluster(Faults, AlertingTest):
             machine.end()
         self.named("no-quorum")
 
+    def test_a_thawed_follower_reports_no_loss_of_the_quorum(self):
+        self.begin()
+        follower = min((one for one in self.machines if one is not self.leader()),
+                       key=lambda one: one.name)
+        for sent, seconds in (signal.SIGSTOP, 20), (signal.SIGCONT, 5):
+            follower.process.send_signal(sent)
+            time.sleep(seconds)
+        self.notified("machine-unreachable", "resolved")
+        self.assertEqual(self.webhook.about("no-quorum"), [])
+
 
 class AlertWatching(AlertingTest):
     ON_CLUSTER = True

@@ -1,9 +1,12 @@
 """The engine diagnoses its job, keeps incidents and notifies. alert_trials.py has more faults."""
 import json
+import os
 import signal
+import time
 import unittest
 
 from alerting import AlertingTest
+from partitioned import worker_pids
 
 
 def spoil(row):
@@ -69,6 +72,18 @@ class OneProcess(AlertingTest):
 
 class Cluster(AlertingTest):
     ON_CLUSTER = True
+
+    def test_a_frozen_worker_is_late_from_its_last_report(self):
+        self.rate = 20
+        self.begin(predictor="off")
+        self.running()
+        os.kill(next(pid for one in self.machines for pid in worker_pids(one).values()),
+                signal.SIGSTOP)
+        frozen_ms = time.time() * 1000
+
+        self.wait_for(lambda: "behind" in self.ctl("diagnosis").stdout.partition("\n")[0])
+        incident = self.notified("worker-failed")["incident"]
+        self.assertLess(incident["began_ms"], frozen_ms + 3000)
 
     def test_maintenance_and_the_loss_of_the_quorum(self):
         self.rate = 20

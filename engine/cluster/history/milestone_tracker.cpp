@@ -183,7 +183,10 @@ void MilestoneTracker::observePartition(const PartitionAssignment& row, bool exp
     if (before && worker.failures > before && !expectsExits
         && std::ranges::none_of(all, isRecovering)) {
         const std::string cause = printable(partition.worker.problem.substr(0, kCauseBytesMax));
-        add({MilestoneKind::kWorkerFailure, nowMs_, nowMs_, 0, row.owner, {id}, {}, cause});
+        // A frozen worker has failed long before it is killed.
+        const Nanos silence = view_.now() - partition.summarizedAt;
+        const WallMillis beganMs = nowMs_ - (silence > 3s ? silence / 1ms : 0);
+        add({MilestoneKind::kWorkerFailure, beganMs, nowMs_, 0, row.owner, {id}, {}, cause});
     }
     if (row.target.empty()) return;
     const auto open = std::ranges::find_if(all, [&row](const Milestone& one) {

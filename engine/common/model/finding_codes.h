@@ -35,6 +35,7 @@ inline constexpr char kWatermarkHeld[] = "watermark-held";
 inline constexpr char kRowsRejected[] = "rows-rejected";
 inline constexpr char kRowsLate[] = "rows-late";
 inline constexpr char kDeadLetters[] = "dead-letters";
+inline constexpr char kValueErrors[] = "value-errors";
 inline constexpr char kInputLost[] = "input-lost";
 inline constexpr char kRecoveryTargetMissed[] = "recovery-target-missed";
 inline constexpr char kDiskLow[] = "disk-low";

@@ -37,21 +37,32 @@ const MachineSnapshot* successorOf(const ClusterSnapshot& status, const MachineS
     return nullptr;
 }
 
+// Such a machine may have been told that it can stop.
+bool isCordoned(const ClusterSnapshot& status, const MachineSnapshot& machine)
+{
+    const NodeSnapshot* const node = nodeOfMachine(status, machine);
+    return node != nullptr && node->cordoned;
+}
+
 std::string quorumObstacle(const ClusterSnapshot& status, const MachineSnapshot& machine)
 {
     if (machine.member < 0) return {};
     std::size_t voters = 0;
     std::size_t others = 0;
+    std::vector<std::string> cordoned;
     for (const MachineSnapshot& one : status.machines) {
         if (one.member < 0) continue;
         ++voters;
-        if (&one != &machine && isReachable(one)) ++others;
+        if (&one == &machine || !isReachable(one)) continue;
+        ++others;
+        if (isCordoned(status, one)) cordoned.push_back(printable(one.name));
     }
     if (!status.raft.etcd && 2 * others <= voters)
         return "only " + std::to_string(others) + " of " + std::to_string(voters)
                + " control machines would be left, which is no quorum";
-    if (machine.leads && successorOf(status, machine) == nullptr)
-        return "no other reachable machine can lead";
+    if (!status.raft.etcd && 2 * (others - cordoned.size()) <= voters)
+        return cordoned.front() + " is cordoned and may stop too, which would leave no quorum: "
+               + "uncordon " + cordoned.front() + " first";
     return {};
 }
 
@@ -118,8 +129,13 @@ StopVerdict stopVerdictOf(const ClusterSnapshot& status, const std::string& mach
     if (!status.diagnosis.survivor.empty())
         return {kUnsafe, "not safe to stop: the cluster has no quorum"};
     if (!isReachable(*found)) return {kReady, "already unreachable"};
+    // A new leader still counts its predecessor as reachable.
+    if (status.uptimeSeconds * 1000 <= kMachineSilentAfterMs)
+        return {kUnsafe, "not safe to stop: the leader is new, and has not checked the machines"};
     const bool works = hasWork(status, *found);
     std::string obstacle = quorumObstacle(status, *found);
+    if (obstacle.empty() && found->leads && successorOf(status, *found) == nullptr)
+        obstacle = "no other reachable machine can lead";
     if (obstacle.empty() && status.job.task.state == JobTaskState::kRunning)
         obstacle = "a change of the job is in progress";
     if (obstacle.empty() && works) obstacle = loadObstacle(status, *found);
@@ -129,11 +145,11 @@ StopVerdict stopVerdictOf(const ClusterSnapshot& status, const std::string& mach
             kAfterHandOver, "safe to stop after a handover",
             TransferLeaderCommand{static_cast<std::uint32_t>(successorOf(status, *found)->member)}};
     const NodeSnapshot* const node = nodeOfMachine(status, *found);
-    const bool isCordoned = node == nullptr || node->cordoned;
-    if (!works && !isSettling(status) && (isCordoned || status.job.phase == JobPhase::kNoJob))
+    const bool takesNoWork = node == nullptr || node->cordoned;
+    if (!works && !isSettling(status) && (takesNoWork || status.job.phase == JobPhase::kNoJob))
         return {kReady, "safe to stop now"};
     StopVerdict verdict{kAfterHandOver, "safe to stop after a handover"};
-    if (node != nullptr && (works || !isCordoned) && !isSettling(status))
+    if (node != nullptr && (works || !takesNoWork) && !isSettling(status))
         verdict.step = DrainCommand{node->id};
     return verdict;
 }

@@ -22,6 +22,7 @@ constexpr WallMillis kLossWindowMs = 10'000;
 constexpr WallMillis kQuietInputMs = 15'000;
 constexpr WallMillis kChangeTakesMs = 60'000;
 constexpr WallMillis kElectionWindowMs = 600'000;
+constexpr WallMillis kHandoverTakesMs = 250;
 constexpr std::ptrdiff_t kElectionsMax = 5;
 constexpr std::uint64_t kFullDiskBytes = 64U << 20U;  // the default reserve
 constexpr std::uint64_t kLowDiskBytes = 1'000'000'000;
@@ -210,6 +211,59 @@ void addLosses(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& 
                         "run `foreshard deadletter`"}});
 }
 
+void addValueErrors(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& all)
+{
+    const double errors = trend.growth(&Counts::valueErrors, kLossWindowMs);
+    const double input = trend.growth(&Counts::read, kLossWindowMs);
+    if (!std::isfinite(errors) || errors <= std::max(1.0, kLossShareMax * input)) return;
+    const StageSnapshot& stage = *std::ranges::max_element(
+        status.stages, {}, [](const StageSnapshot& one) { return one.figures.valueErrors; });
+    all.push_back({{.code = finding::kValueErrors,
+                    .text = wholeNumber(errors) + " values became NULL in the last seconds: "
+                            + shown(stage.figures.firstError),
+                    .advice = "correct the expression or the function, or filter such rows",
+                    .stage = stage.number,
+                    .line = stage.line},
+                   kProblemLastsMs});
+}
+
+// Files that a pattern or a folder has matched may be deleted once they are read.
+void addDeletedFile(const SourceSnapshot& source, Symptoms& all)
+{
+    const auto isDeleted = [](const SourcePart& one) { return one.state.starts_with("deleted"); };
+    for (const SourcePart& part : source.sight.parts) {
+        if (!isDeleted(part) || source.end) continue;
+        const std::string name = part.name.substr(part.name.rfind('/') + 1);
+        const auto namesIt = [&name](const std::string& address) {
+            const std::string_view path = std::string_view(address).substr(0, address.find('?'));
+            return path.ends_with('/' + name) || path.ends_with(':' + name);
+        };
+        const auto replacesIt = [&](const SourcePart& one) {
+            return one.name == part.name && !isDeleted(one);
+        };
+        if ((!namesIt(source.uri)
+             && std::ranges::none_of(source.tables, namesIt, &TableSnapshot::address))
+            || std::ranges::any_of(source.sight.parts, replacesIt))
+            continue;
+        return all.push_back({{finding::kSourceUnavailable, kWarning,
+                               "an input file is missing: " + shown(part.name) + " was deleted",
+                               "create the file again, or correct its producer"},
+                              kQuietInputMs});
+    }
+}
+
+// The first term is no change, and a handover leaves no time without a leader.
+std::ptrdiff_t recentElections(const ClusterSnapshot& status)
+{
+    const std::vector<LeaderTerm>& terms = status.raft.terms;
+    std::ptrdiff_t count = 0;
+    for (std::size_t i = 1; i < terms.size(); ++i)
+        if (status.wallMs - terms[i].fromMs < kElectionWindowMs
+            && terms[i].fromMs - terms[i - 1].untilMs > kHandoverTakesMs)
+            ++count;
+    return count;
+}
+
 void addMissedTarget(const ClusterSnapshot& status, Symptoms& all)
 {
     std::int64_t longestMs = 0;
@@ -261,9 +315,9 @@ Symptoms risksOf(const ClusterSnapshot& status, const FlowTrend& trend)
     Symptoms all;
     addLosses(status, trend, all);
     addHeldWatermark(status, all);
-    const auto elections = std::ranges::count_if(status.raft.terms, [&](const LeaderTerm& one) {
-        return status.wallMs - one.fromMs < kElectionWindowMs;
-    });
+    addValueErrors(status, trend, all);
+    addDeletedFile(status.source, all);
+    const std::ptrdiff_t elections = recentElections(status);
     if (elections > kElectionsMax)
         all.push_back(
             {{finding::kFrequentElections, kWarning,

@@ -28,6 +28,7 @@ FlowTrend::Counts countsOf(const ClusterSnapshot& status)
         counts.late = std::max(counts.late, number(one.figures.late));
     for (const StageSnapshot& stage : status.stages) {
         counts.late = std::max(counts.late, number(stage.figures.late));
+        counts.valueErrors += number(stage.figures.valueErrors);
         counts.stages.emplace_back(stage.figures.rowsIn, stage.figures.rowsOut);
     }
     return counts;
@@ -50,9 +51,10 @@ void FlowTrend::add(const ClusterSnapshot& status, bool isBlocked)
         || std::ranges::count(status.partitions, PartitionState::kStarting,
                               &PartitionSnapshot::state)
                > 0) {
+        constexpr double kUnknown = std::numeric_limits<double>::infinity();
         for (Counts& earlier : counts_)
-            earlier.late = earlier.deadLetters = std::numeric_limits<double>::infinity();
-        counts.late = counts.deadLetters = std::numeric_limits<double>::infinity();
+            earlier.late = earlier.deadLetters = earlier.valueErrors = kUnknown;
+        counts.late = counts.deadLetters = counts.valueErrors = kUnknown;
     }
     if (counts_.empty() || isBlocked || status.flow.lagMs < kBusyLagMs)
         busySinceMs_ = status.wallMs;

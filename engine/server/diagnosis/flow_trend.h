@@ -20,6 +20,7 @@ public:
         double lost = 0;
         double late = 0;
         double deadLetters = 0;
+        double valueErrors = 0;
         std::vector<std::pair<double, double>> stages = {};  // rows in and out
     };
     // In records per second.

@@ -35,7 +35,7 @@ std::string groupOf(const std::string& code)
     for (const char* missing : {kRowsRejected, kRowsLate, kDeadLetters, kInputLost})
         if (code == missing) return kMissingGroup;
     for (const char* alone : {kWatermarkHeld, kRecoveryTargetMissed, kFrequentElections, kDiskLow,
-                              kInputLow, kFallsBehind, kDiskFills, kInputExpires})
+                              kValueErrors, kInputLow, kFallsBehind, kDiskFills, kInputExpires})
         if (code == alone) return alone;
     return kFlowGroup;
 }
@@ -47,15 +47,18 @@ std::string effectOf(const Incident& incident)
     };
     if (has(finding::kInputLost)) return "the deleted input is missing from the results";
     if (groupOf(incident.causes.front().code) == kMissingGroup)
-        return "at least " + std::to_string(std::max<std::uint64_t>(1, incident.rowsMissing))
-               + " rows are missing from the results";
+        return incident.rowsMissing < 2 ? "rows are missing from the results"
+                                        : "at least " + std::to_string(incident.rowsMissing)
+                                              + " rows are missing from the results";
+    if (has(finding::kValueErrors)) return "some results were computed from NULL values";
     if (has(finding::kWatermarkHeld)) return "windows stay open while it lasts";
     if (has(finding::kEngineFailed)) return "results stop until the job is started again";
     if (incident.lagMaxMs >= kLateResultsMs)
         return "results were up to " + spokenSpan(incident.lagMaxMs) + " late";
     if (has(finding::kSinkRefusing)) return "results do not reach the sink while it lasts";
-    if (has(finding::kNoQuorum) || has(finding::kUnresponsive))
-        return "results were not watched, and a further failure could not be repaired";
+    if (has(finding::kNoQuorum))
+        return "the lag was not measured, and a further failure could not be repaired";
+    if (has(finding::kUnresponsive)) return "the lag was not measured";
     for (const char* stop : {finding::kBrokerUnavailable, finding::kSourceUnavailable})
         if (has(stop)) return "new input was not read";
     return "no effect on results was measured";

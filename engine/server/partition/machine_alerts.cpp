@@ -16,6 +16,7 @@ namespace {
 
 constexpr char kDiagnosisService[] = "diagnosis";
 constexpr Nanos kSharedEvery = 5s;
+constexpr Nanos kTickTakesMax = 3s;
 constexpr Nanos kAnswersAloneAfter = 3s;
 // Longer than an election, and than the start of a cluster's other machines.
 constexpr Nanos kQuorumLostAfter = 10s;
@@ -112,6 +113,11 @@ void MachineAlerts::tick(std::optional<ClusterSnapshot> status, bool leads)
     leads_ = leads;
     const std::string job = "cluster " + std::to_string(machine_->door().roster().cluster);
     const bool hasHeardLeader = leaderHeardAt_ != startedAt_;
+    // A pause of this machine is not the leader's silence.
+    const Instant now = strand_.now();
+    const Nanos pause = std::max(Nanos{0}, now - std::exchange(tickedAt_, now) - kTickTakesMax);
+    if (hasHeardLeader) leaderHeardAt_ = std::min(now, leaderHeardAt_ + pause);
+    statusAt_ = statusAt_ + pause;
     if (status || !leads) statusAt_ = strand_.now();
     if (status) {
         monitor_.observe(*std::move(status));

@@ -38,6 +38,7 @@ private:
     Instant startedAt_ = strand_.now();
     Instant leaderHeardAt_ = startedAt_;
     Instant statusAt_ = startedAt_;  // also while another machine leads
+    Instant tickedAt_ = startedAt_;
     Instant sharedAt_;
     bool leads_ = false;
     std::shared_ptr<void> listener_;

@@ -27,6 +27,13 @@ bool isOpeningQuote(std::string_view text, std::size_t at)
            && (at == 0 || std::isalnum(static_cast<unsigned char>(text[at - 1])) == 0);
 }
 
+// As in "sqlite:out.db" and "postgres://host".
+bool endsScheme(std::string_view text, std::size_t at)
+{
+    return text[at] == ':' && at > 0 && std::isalpha(static_cast<unsigned char>(text[at - 1])) != 0
+           && at + 1 < text.size() && text[at + 1] != ' ';
+}
+
 // A message reads "what failed: cause: next step". Its cause can repeat a row or a server's answer,
 // and what failed can have a quoted value or an address.
 std::string withoutValues(std::string_view message, int clauses)
@@ -35,7 +42,8 @@ std::string withoutValues(std::string_view message, int clauses)
     for (std::size_t at = 0; at < message.size(); ++at) {
         const std::string_view rest = message.substr(at);
         if (rest.starts_with(": ") && --clauses == 0) return kept + ": " + kOmitted;
-        if (isOpeningQuote(message, at) || rest.starts_with("://")) return kept + kOmitted;
+        if (isOpeningQuote(message, at) || rest.starts_with("://") || endsScheme(message, at))
+            return kept + kOmitted;
         kept += message[at];
     }
     return kept;

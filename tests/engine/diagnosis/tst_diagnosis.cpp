@@ -150,6 +150,7 @@ private Q_SLOTS:
         ClusterSnapshot status = threeControlMachines();
         status.sink.uri = "postgres://u:canary@h/db";
         status.sink.problem = "write to postgres://u:canary@h: Failing row contains (canary)";
+        status.source.problem = "csv:canary.csv is not readable: it is a folder";
         status.shards.emplace_back().hottestKey = "canary";
         status.diagnosis = {"behind: key 'canary'",
                             {{finding::kHotKey, EventSeverity::kError, "key 'a' canary' is hot"}}};
@@ -168,6 +169,61 @@ private Q_SLOTS:
         QVERIFY(stopVerdictOf(status, "m1").text.find("110 % load") != std::string::npos);
         status.machines[2].lastHeardMs = 60'000;
         QVERIFY(stopVerdictOf(status, "m1").text.find("no quorum") != std::string::npos);
+    }
+
+    void stoppingAMachine_waitsForAPreparedOne_andForANewLeader()
+    {
+        ClusterSnapshot status = threeControlMachines();
+        status.nodes[1].cordoned = true;
+        status.nodes[1].shards = 0;
+        QCOMPARE(stopVerdictOf(status, "m1").safety, StopSafety::kReady);
+        QVERIFY(stopVerdictOf(status, "m2").text.ends_with("uncordon m1 first"));
+        status.uptimeSeconds = 1;
+        QCOMPARE(stopVerdictOf(status, "m1").safety, StopSafety::kUnsafe);
+    }
+
+    void failingExpressions_areAnAlert()
+    {
+        DiagnosisCore core;
+        ClusterSnapshot status = runningJob();
+        StageSnapshot& stage = status.stages.emplace_back();
+        stage.line = 4;
+        const auto findingsWith = [&](std::uint64_t errorsPerThousand) {
+            for (int second = 0; second < 20; ++second, status.wallMs += 1000) {
+                status.source.recordsIn += 1000;
+                stage.figures.valueErrors += errorsPerThousand;
+                core.observe(status, {});
+            }
+            return core.observe(status, {}).findings;
+        };
+        QVERIFY(findingsWith(5).empty());
+        const Finding found = findingsWith(500).at(0);
+        QVERIFY(found.code == finding::kValueErrors && found.line == 4);
+    }
+
+    void deletedFile_isAnAlert_onlyIfTheJobNamesIt()
+    {
+        ClusterSnapshot status = runningJob();
+        status.source.sight.parts = {{.name = "/in/a.csv", .state = "deleted or truncated"}};
+        const auto findingsOf = [&status](const char* uri) {
+            status.source.uri = uri;
+            return diagnosisAfter(20, status, [](int) { return 0; }).findings;
+        };
+        QVERIFY(findingsOf("csv:/in/*.csv").empty());
+        QCOMPARE(findingsOf("csv:/in/a.csv").at(0).code, finding::kSourceUnavailable);
+        status.source.sight.parts.push_back({.name = "/in/a.csv", .state = "at its end"});
+        QVERIFY(findingsOf("csv:/in/a.csv").empty());
+    }
+
+    void handovers_areNoFrequentElections()
+    {
+        for (const WallMillis gapMs : {20, 900}) {
+            ClusterSnapshot status = runningJob();
+            for (WallMillis at = status.wallMs - 70'000; at < status.wallMs; at += 10'000)
+                status.raft.terms.push_back({.fromMs = at, .untilMs = at + 10'000 - gapMs});
+            QCOMPARE(diagnosisAfter(1, status, [](int) { return 0; }).findings.empty(),
+                     gapMs == 20);
+        }
     }
 
     void preparingTheLeader_handsOverAndDrains()

@@ -12,6 +12,7 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kRemovalRepeatedWithin = 3s;
+constexpr Nanos kWorkerOverdue = 3s;
 constexpr Nanos kProbationAfterLoss = 10s;
 constexpr Nanos kProbationAfterFailure = 5s;
 constexpr double kForecastSmoothing = 0.1;  // per summary: about five seconds
@@ -366,6 +367,11 @@ ClusterSnapshot CoordinatorView::snapshot() const
     all.movesDone += table_.moves;
     for (const PartitionAssignment& row : table_.rows)
         all.partitions.push_back(describe(row.partition));
+    // The last summary of a frozen worker still says that it has caught up.
+    for (const PartitionSnapshot& row : all.partitions)
+        if (const Nanos silence = now_ - partitions_[row.id].summarizedAt;
+            row.state == PartitionState::kRunning && silence > stretch(kWorkerOverdue))
+            all.flow.lagMs = std::max<std::int64_t>(all.flow.lagMs, silence / 1ms);
     for (const auto& [name, one] : hosts_) {
         if (!one.machine.is(MachineRole::kNode)) continue;
         NodeSnapshot& node = all.nodes.emplace_back(NodeSnapshot{one.machine.node, one.state});
