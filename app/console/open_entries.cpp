@@ -5,6 +5,7 @@
 #include "app/console/jobs/job_directory.h"
 #include "app/console/open_backend.h"
 #include "ui/bridge/sample_story.h"
+#include "ui/bridge/survivor.h"
 #include "ui/theme/formatting.h"
 #include "ui/window/status_message_bar.h"
 #include "ui/window/status_panels.h"
@@ -307,7 +308,7 @@ void OpenEntries::explainSilence(OpenEntry& entry,
                             && bridge.dataAgeMs() > (local ? kExplainSilenceAfterMs
                                                            : kExplainRemoteSilenceAfterMs));
     QString problem = local ? ui::engineText(local->error, 1000) : QString();
-    if (problem.isEmpty() && silent && !busy && !stopped)
+    if (problem.isEmpty() && silent && !busy && !stopped && !ui::lacksLeader(bridge))
         problem = list_.whyNoAnswer(entry.cluster);
     if (bridge.newest()) {
         if (std::exchange(entry.reported, problem) != problem && !problem.isEmpty())
@@ -323,6 +324,9 @@ void OpenEntries::explainSilence(OpenEntry& entry,
             QObject::tr("Machines running: %1 of %2").arg(local->running).arg(local->machines)};
     else if (stopped)
         shown = {QObject::tr("The cluster is stopped"), problem, remedy};
+    else if (ui::lacksLeader(bridge))
+        shown = {QObject::tr("The job appears here when a leader is elected"), problem,
+                 local ? remedy : QString()};
     else if (!problem.isEmpty())
         shown = {QObject::tr("No engine is responding"), problem, remedy};
     entry.view->emptyPage().explain(shown);

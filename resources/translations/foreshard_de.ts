@@ -4,6 +4,10 @@
 <TS version="2.1" language="de">
 <context>
     <name>console</name>
+    <message><source>All shards have an interval of %1, so separate intervals save nothing now.</source><translation>Alle Shards haben ein Intervall von %1; getrennte Intervalle sparen daher zurzeit nichts.</translation></message>
+    <message><source>The job appears here when a leader is elected</source><translation>Der Job erscheint hier, sobald ein Leader gewählt ist</translation></message>
+    <message><source>✕ no leader</source><translation>✕ kein Leader</translation></message>
+    <message><source>Files, topics and tables appear here.</source><translation>Hier erscheinen Dateien, Topics und Tabellen.</translation></message>
     <message><source>Foreshard runs SQL on streams, exactly once. It divides a job into shards, forecasts their load, and gives each one the checkpoint interval that it needs to recover in time.</source><translation>Foreshard führt SQL auf Streams aus, genau einmal. Es teilt einen Job in Shards, sagt ihre Last voraus und gibt jedem das Checkpoint-Intervall, das er für eine rechtzeitige Wiederherstellung braucht.</translation></message>
     <message><source>See in a minute why each shard has its own checkpoint interval.</source><translation>In einer Minute sehen, warum jeder Shard sein eigenes Checkpoint-Intervall hat.</translation></message>
     <message><source>Try a sample</source><translation>Beispiel ausprobieren</translation></message>
@@ -943,7 +947,6 @@
     <message><source>paused under the pointer</source><translation>unter dem Zeiger angehalten</translation></message>
     <message><source>newest first</source><translation>neueste zuerst</translation></message>
     <message><source>Details</source><translation>Details</translation></message>
-    <message><source>Saved by prediction</source><translation>Durch Prognose eingespart</translation></message>
     <message><source>Shown for a running job, in the live view.</source><translation>Nur für einen laufenden Job in der Live-Ansicht.</translation></message>
     <message><source>Backpressure</source><translation>Rückstau</translation></message>
     <message><source>Sources</source><translation>Quellen</translation></message>

@@ -6,7 +6,22 @@
 #include <QPainter>
 #include <QStyleOptionGraphicsItem>
 
+#include <algorithm>
+
 namespace foreshard::ui {
+namespace {
+
+bool recoversSlowly(const BoardStyle& style, std::uint32_t partition)
+{
+    const ClusterSnapshot& cluster = *style.cluster;
+    return style.live() && !style.forecast && partition < cluster.partitions.size()
+           && cluster.partitions[partition].state == PartitionState::kRunning
+           && std::ranges::any_of(cluster.shards, [partition](const ShardSnapshot& one) {
+                  return !one.promiseKept && partitionOfShard(one.id) == partition;
+              });
+}
+
+}  // namespace
 
 PartitionFrameItem::PartitionFrameItem(const BoardStyle& style, FrameKey key)
     : style_(style), key_(key)
@@ -49,7 +64,8 @@ QString PartitionFrameItem::stateText() const
                    : QObject::tr("guest shards");
     if (look_.drafted)
         return QObject::tr("draft \u2192 %1").arg(nodeName(*style_.cluster, *look_.drafted));
-    return partitionStateText(partition_);
+    return recoversSlowly(style_, key_.partition) ? QObject::tr("slow recovery")
+                                                  : partitionStateText(partition_);
 }
 
 QStringList PartitionFrameItem::details() const
@@ -108,7 +124,9 @@ void PartitionFrameItem::paintHeader(QPainter& painter) const
     line.setLeft(line.left() + painter.fontMetrics().horizontalAdvance(title) + space::kUnit);
     painter.setFont(style_.label);
     const bool calm = partition_.state == PartitionState::kRunning && !look_.drafted;
-    painter.setPen(needsAction(partition_) ? t.failed : calm ? t.textSoft : t.accent);
+    const bool isWrong =
+        needsAction(partition_) || (calm && place_.owns && recoversSlowly(style_, key_.partition));
+    painter.setPen(isWrong ? t.failed : calm ? t.textSoft : t.accent);
     paintElided(painter, line, stateText(), Qt::AlignRight);
     QStringList parts = details();
     const auto text = [&parts] { return parts.join(QStringLiteral(" \u00B7 ")); };

@@ -83,7 +83,9 @@ QString ShardCardItem::problemText() const
     if (!style_.live()) return {};
     if (shard_.state == ShardState::kUnowned) return shardStateText(shard_.state);
     if (shard_.predicted > kOneNode) return QObject::tr("needs a split");
-    return shard_.promiseKept || style_.forecast ? QString() : QObject::tr("slow recovery");
+    // A partition recovers as a whole, so its frame and not each of its cards reports that.
+    const bool isSlow = !shard_.promiseKept && style_.cluster->partitions.empty();
+    return isSlow && !style_.forecast ? QObject::tr("slow recovery") : QString();
 }
 
 double ShardCardItem::shareOfLoad() const
@@ -221,14 +223,14 @@ void ShardCardItem::paintCompact(QPainter& painter, const QRectF& inside) const
         shown[1].label = isPinned(shard_) ? QObject::tr("Pinned") : QObject::tr("Interval");
     line.translate(0, kFigureHeight);
     const QString note = stateText().isEmpty() ? problemText() : stateText();
-    if (!note.isEmpty()) shown.front().value.clear();
+    if (!stateText().isEmpty()) shown.front().value.clear();
     if (note.isEmpty() && !style_.forecast && inside.height() < 3 * kFigureHeight)
         shown.front().label += QStringLiteral("  \u21BB ") + shown[1].value;
     QRectF rest = paintFigure(painter, line, shown.front(), t);
     if (note.isEmpty()) {
         paintSparkline(painter, rest.adjusted(0, 2, 0, -2));
     } else {
-        rest.setRight(line.right());
+        if (!stateText().isEmpty()) rest.setRight(line.right());
         painter.setPen(note == problemText() ? t.failed : t.accent);
         paintElided(painter, rest, note, Qt::AlignRight);
     }

@@ -1,5 +1,7 @@
 #include "ui/bridge/alert_watch.h"
 
+#include "ui/bridge/diagnosis_texts.h"
+
 #include <algorithm>
 
 namespace foreshard::ui {
@@ -9,7 +11,11 @@ AlertWatch::AlertWatch(const EngineBridge& bridge, QObject* parent)
 {
 }
 
-WallMillis AlertWatch::nowMs() const { return bridge_.newest() ? bridge_.newest()->wallMs : 0; }
+WallMillis AlertWatch::nowMs() const
+{
+    if (const SnapshotPtr survivor = bridge_.link().survivor()) return survivor->wallMs;
+    return bridge_.newest() ? bridge_.newest()->wallMs : 0;
+}
 
 void AlertWatch::setLimits(const HealthLimits& limits)
 {
@@ -19,8 +25,11 @@ void AlertWatch::setLimits(const HealthLimits& limits)
 
 void AlertWatch::look()
 {
-    if (!bridge_.newest() || bridge_.newestSight() != EngineSight::kLive) return;
-    for (const Alert& alert : book_.observe(healthOf(*bridge_.newest(), limits_), nowMs()))
+    const SnapshotPtr survivor = bridge_.link().survivor();
+    if (!survivor && (!bridge_.newest() || bridge_.newestSight() != EngineSight::kLive)) return;
+    const std::vector<HealthPart> parts =
+        survivor ? alertPartsOf(*survivor) : healthOf(*bridge_.newest(), limits_);
+    for (const Alert& alert : book_.observe(parts, nowMs()))
         Q_EMIT raised(alert);
 }
 

@@ -37,8 +37,11 @@ RecoveryParts recoveryPartsOf(const ClusterSnapshot& now)
 
 QString checkpointRateText(const ClusterSnapshot& now, const SnapshotHistory& history)
 {
-    // A multiple of the longest interval.
+    // Longer intervals would make the count depend on when it is taken.
     constexpr WallMillis kPeriodMs = 10'000;
+    if (now.intervalGain.checkpointsPerSecond > 0
+        && std::ranges::any_of(now.shards, [](auto& one) { return one.intervalMs > kPeriodMs; }))
+        return estimateText(tenthsText(now.intervalGain.checkpointsPerSecond));
     const auto& samples = history.cluster();
     for (WallMillis spanMs = 2 * kPeriodMs; spanMs > 0; spanMs -= kPeriodMs) {
         const auto first =
@@ -54,10 +57,21 @@ QString checkpointRateText(const ClusterSnapshot& now, const SnapshotHistory& hi
                : unknownText();
 }
 
+QString sameIntervalText(const ClusterSnapshot& now)
+{
+    const auto hasIt = [&now](const ShardSnapshot& one) {
+        return one.intervalMs == now.intervalGain.singleIntervalMs;
+    };
+    if (now.shards.empty() || !std::ranges::all_of(now.shards, hasIt)) return {};
+    return QObject::tr("All shards have an interval of %1, so separate intervals save nothing now.")
+        .arg(formatInterval(now.shards.front().intervalMs));
+}
+
 QString checkpointEffectText(const ClusterSnapshot& now, const SnapshotHistory& history)
 {
     const IntervalGain& gain = now.intervalGain;
     if (!gain.isKnown()) return {};
+    if (QString same = sameIntervalText(now); !same.isEmpty()) return same;
     const RecoveryParts parts = recoveryPartsOf(now);
     const auto side = [&](const QString& rate, double bytesPerSecond, std::int64_t replayMs) {
         QString written = estimateText(formatByteRate(bytesPerSecond));

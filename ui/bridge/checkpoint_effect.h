@@ -13,8 +13,11 @@ struct RecoveryParts {
 };
 RecoveryParts recoveryPartsOf(const ClusterSnapshot& now);
 
-// Checkpoints per second, measured over up to 20 s; an estimate until there are samples.
+// Checkpoints per second, measured over up to 20 s; an estimate without samples, or
+// with longer intervals.
 QString checkpointRateText(const ClusterSnapshot& now, const SnapshotHistory& history);
+// Empty unless every shard has the interval of the comparison.
+QString sameIntervalText(const ClusterSnapshot& now);
 // The comparison in one line. Empty if there is none.
 QString checkpointEffectText(const ClusterSnapshot& now, const SnapshotHistory& history);
 

@@ -51,7 +51,7 @@ Remedy remedyOf(const Finding& finding)
     if (is(kHotKey) && finding.shard != kNoShard)
         return {QObject::tr("Show the shard"),
                 {.shard = finding.shard, .page = QStringLiteral("board")}};
-    if (is(kSlowFunction, kMultiplyingJoin, kSlowLookup, kWatermarkHeld, kRowsLate))
+    if (is(kSlowFunction, kMultiplyingJoin, kSlowLookup, kWatermarkHeld, kRowsLate, kValueErrors))
         return {finding.line == 0 ? QObject::tr("Edit the query\u2026")
                                   : QObject::tr("Edit line %1\u2026").arg(finding.line),
                 page("rows"), true};

@@ -192,7 +192,10 @@ void MachinesView::refresh()
 {
     const SnapshotPtr& snapshot = bridge_.snapshot();
     panel_->setTitle(snapshot && snapshot->machines.empty() ? tr("Nodes") : tr("Machines"));
-    showRows(snapshot ? machineRows(*snapshot, bridge_.live()) : std::vector<MachineRow>());
+    // An old "safe to stop" could cost the last machine.
+    const bool isKnown =
+        bridge_.live() && (bridge_.rewound() || bridge_.linkState() != LinkState::kLost);
+    showRows(snapshot ? machineRows(*snapshot, isKnown) : std::vector<MachineRow>());
     updateButtons();
     tabs_->setTabVisible(tabs_->indexOf(autoscale_), autoscale_->hasFigures());
     autoscale_->refresh();

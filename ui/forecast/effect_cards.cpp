@@ -41,6 +41,9 @@ ForecastCard checkpointCard(const ClusterSnapshot& now, const SnapshotHistory& h
                 : QObject::tr("The comparison with one fixed interval needs 20 s of steady input.");
         return card;
     }
+    card.rows = {rate};
+    card.footnote = sameIntervalText(now);
+    if (!card.footnote.isEmpty()) return card;
     card.rows = {{QString(), QObject::tr("This job"),
                   QObject::tr("Fixed at %1").arg(formatMillis(gain.singleIntervalMs))},
                  {QObject::tr("Written"), estimateText(formatByteRate(gain.bytesPerSecond)),

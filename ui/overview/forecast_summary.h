@@ -1,5 +1,5 @@
 #pragma once
-// ForecastSummary says what the forecast expects next and what prediction has saved.
+// ForecastSummary says what the forecast expects next.
 #include "ui/bridge/engine_bridge.h"
 #include "ui/overview/titled_panel.h"
 
@@ -16,14 +16,8 @@ public:
     // REQUIRES: the bridge has a snapshot.
     void refresh(const EngineBridge& bridge);
 
-Q_SIGNALS:
-    void detailsWanted();
-
 private:
-    QLabel* addLine(const Theme& theme, const QString& name);
-
-    QLabel* next_ = nullptr;
-    QLabel* saved_ = nullptr;
+    QLabel* next_;
 };
 
 }  // namespace foreshard::ui

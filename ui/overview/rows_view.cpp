@@ -40,8 +40,8 @@ RowsView::RowsView(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     account_->setSelectionBehavior(QAbstractItemView::SelectItems);
     account_->setSelectionMode(QAbstractItemView::SingleSelection);
     account_->horizontalHeader()->setSectionResizeMode(QHeaderView::ResizeToContents);
-    account_->horizontalHeader()->setMinimumSectionSize(3 * space::kRowHeight);
-    account_->horizontalHeader()->setSectionResizeMode(0, QHeaderView::Stretch);
+    account_->horizontalHeader()->setMinimumSectionSize(2 * space::kRowHeight);
+    account_->horizontalHeader()->setStretchLastSection(true);
     connect(account_->selectionModel(), &QItemSelectionModel::currentChanged, this,
             &RowsView::listRows);
     list_->horizontalHeader()->setStretchLastSection(true);

@@ -117,7 +117,6 @@ void JobActions::setTarget(const JobStatus& target)
     // The job bar has the buttons of a local job that is not running.
     if (isCluster || (isLocal && target.state == JobState::kRunning))
         shown = {action(JobAct::kEdit), action(JobAct::kStop)};
-    if (isCluster) shown << action(JobAct::kRescale) << action(JobAct::kBackUp);
     buttons_->showActions(shown);
 }
 

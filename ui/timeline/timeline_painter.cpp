@@ -89,6 +89,21 @@ void drawLaneFigures(QPainter& painter, const QRectF& row, const QString& foreca
     painter.drawText(cell, Qt::AlignRight | Qt::AlignVCenter | Qt::TextDontClip, replay);
 }
 
+// The shortest interval of a folded group, and the sums of its forecasts and replays.
+std::optional<TimelineLane> foldedTotal(const TimelineScene& scene, const TimelineRow& head)
+{
+    std::optional<TimelineLane> total;
+    for (const std::size_t member : head.members) {
+        const TimelineLane& lane = scene.lanes()[member];
+        if (!head.folded || !lane.state) continue;
+        if (!total) total.emplace().intervalMs = lane.intervalMs;
+        total->intervalMs = std::min(total->intervalMs, lane.intervalMs);
+        total->predicted = clampPpm(static_cast<double>(total->predicted) + lane.predicted);
+        total->bufferedRecords += lane.bufferedRecords;
+    }
+    return total;
+}
+
 // From the lane's newest checkpoint until now.
 QRectF replayStrip(const TimelineLane& lane, const QRectF& box, const TimelineCoordinates& time,
                    double nowMs)
@@ -220,11 +235,17 @@ void TimelinePainter::paintHeadline(QPainter& painter, const TimelineRow& head, 
     painter.fillRect(row, tokens_.surface2);
     painter.fillRect(QRectF{0, row.bottom() - 1, row.width(), 1}, tokens_.line);
     painter.setFont(labelFont_);
-    const QRectF label{8, row.top(), strip().left() - 16, row.height()};
-    const QString count = head.members.size() == 1
-                              ? QObject::tr("1 shard")
-                              : QObject::tr("%1 shards").arg(head.members.size());
+    QRectF label{8, row.top(), strip().left() - 16, row.height()};
+    QString count = head.members.size() == 1 ? QObject::tr("1 shard")
+                                             : QObject::tr("%1 shards").arg(head.members.size());
     painter.setPen(tokens_.textSoft);
+    const std::optional<TimelineLane> total = foldedTotal(scene_, head);
+    if (total && state_.sight == EngineSight::kLive) {
+        count = formatInterval(total->intervalMs);
+        label.setRight(timeline_size::kNameColumns - 8);
+        drawLaneFigures(painter, row, formatPercent(total->predicted),
+                        formatCount(total->bufferedRecords));
+    }
     painter.drawText(label, Qt::AlignRight | Qt::AlignVCenter, count);
     painter.setPen(tokens_.text);
     const QString name = state_.arrangement.order == TimelineOrder::kStage

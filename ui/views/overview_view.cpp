@@ -86,8 +86,6 @@ OverviewView::OverviewView(EngineBridge& bridge, const Theme& theme, QWidget* pa
                 Q_EMIT jumpWanted({.page = name});
                 Q_EMIT cardChosen(title);
             });
-    connect(forecast_, &ForecastSummary::detailsWanted, this,
-            [this] { Q_EMIT jumpWanted({.page = QStringLiteral("forecast")}); });
     connect(banner_, &DiagnosisBanner::jumpWanted, this, &OverviewView::jumpWanted);
     connect(alerts_, &AlertsPanel::jumpWanted, this, &OverviewView::jumpWanted);
     connect(&bridge_, &EngineBridge::figuresChanged, this, &OverviewView::refresh);
@@ -116,7 +114,7 @@ void OverviewView::showDetail(int index)
 {
     summary_->setVisible(index < 0);
     details_->setVisible(index >= 0);
-    if (index < 0) return;
+    if (index < 0) return ensureVisible(0, 0);
     details_->setCurrentIndex(index);
     // The page has its new height only after the layout has run.
     QTimer::singleShot(0, this, [this] { ensureWidgetVisible(details_, 0, 0); });

@@ -1,6 +1,7 @@
 #include "ui/window/cluster_window.h"
 
 #include "engine/common/base/check.h"
+#include "ui/bridge/survivor.h"
 #include "ui/theme/icons.h"
 #include "ui/tree/welcome_page.h"
 #include "ui/widgets/change_dialog.h"
@@ -27,8 +28,8 @@ constexpr int kSidebarWidth = 200;
 void showLiveState(TreeEntry& entry, const EngineBridge& bridge, const AlertWatch& watch)
 {
     const Condition condition = conditionOf(bridge);
-    entry.state = conditionText(condition);
-    entry.failed = isTrouble(condition);
+    entry.state = lacksLeader(bridge) ? noLeaderText() : conditionText(condition);
+    entry.failed = lacksLeader(bridge) || isTrouble(condition);
     if (condition == Condition::kRunning || condition == Condition::kIdle) {
         for (const HealthPart& part : healthOf(*bridge.newest(), watch.limits())) {
             if (!part.wrong || entry.failed) break;
@@ -256,7 +257,8 @@ void ClusterWindow::refresh()
             return isSameEntry(listed.cluster, one.saved);
         });
         if (entry == entries.end()) entry = entries.insert(entry, TreeEntry{one.saved});
-        if (!entry->isIdle) showLiveState(*entry, *one.bridge, one.view->alerts());
+        if (!entry->isIdle || lacksLeader(*one.bridge))
+            showLiveState(*entry, *one.bridge, one.view->alerts());
         if (one.view == current()) shown = &one;
     }
     tree_->setEntries(std::move(entries));

@@ -115,6 +115,9 @@ bool Drawer::isOpen() const { return !table_->isHidden(); }
 void Drawer::showTable(bool shown)
 {
     table_->setVisible(shown);
+    for (const Tab tab : {kAudit, kEvents})
+        tabs_->setTabVisible(tab, shown);
+    showCounts();
     acts_->setVisible(shown && tabs_->currentIndex() == kAlerts && !bridge_.rewound());
     tabs_->setProperty("role", shown ? QString() : QStringLiteral("closed"));
     tabs_->style()->unpolish(tabs_);
@@ -123,8 +126,8 @@ void Drawer::showTable(bool shown)
 
 void Drawer::open(Tab tab)
 {
-    tabs_->setCurrentIndex(tab);
     showTable(true);
+    tabs_->setCurrentIndex(tab);
     showRows();
 }
 
@@ -157,7 +160,8 @@ void Drawer::keyPressEvent(QKeyEvent* event)
 
 std::vector<DrawerRow> Drawer::rowsOf(Tab tab) const
 {
-    const SnapshotPtr& snapshot = bridge_.snapshot();
+    const SnapshotPtr survivor = bridge_.rewound() ? nullptr : bridge_.link().survivor();
+    const SnapshotPtr snapshot = tab == kAlerts && survivor ? survivor : bridge_.snapshot();
     if (!snapshot) return {};
     switch (tab) {
         case kAlerts:
@@ -195,6 +199,8 @@ void Drawer::showCounts()
     };
     show(kAlerts, alerts == 0 ? tr("Alerts") : tr("\u25B2 Alerts %1").arg(alerts));
     show(kTasks, tasks == 0 ? tr("Tasks") : tr("Tasks %1").arg(tasks));
+    if (const bool hasTasks = tasks > 0 || isOpen(); tabs_->isTabVisible(kTasks) != hasTasks)
+        tabs_->setTabVisible(kTasks, hasTasks);
     show(kAudit, tr("Audit"));
     show(kEvents, tr("Events"));
 }

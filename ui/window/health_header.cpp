@@ -1,6 +1,7 @@
 #include "ui/window/health_header.h"
 
 #include "ui/bridge/shard_names.h"
+#include "ui/bridge/survivor.h"
 #include "ui/bridge/waiting_rows.h"
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"
@@ -160,7 +161,7 @@ void HealthHeader::refresh()
 std::vector<HealthPart> HealthHeader::partsNow() const
 {
     const SnapshotPtr& snapshot = bridge_.wholeSnapshot();
-    if (!snapshot) return {};
+    if (!snapshot || (lacksLeader(bridge_) && !bridge_.rewound())) return {};
     if (bridge_.rewound()) return healthOf(*snapshot, alerts_.limits());
     if (bridge_.showsFuture()) return forecastParts(*snapshot, alerts_.limits());
     const Condition condition = conditionOf(bridge_);
@@ -198,7 +199,10 @@ void HealthHeader::showState()
     const bool late = full && parts_.front().id == QStringLiteral("late");
     const bool rejects = full && parts_.front().id == QStringLiteral("rejected");
     const bool loaded = full && parts_.front().id == QStringLiteral("full");
+    const bool isLeaderless = lacksLeader(bridge_);
+    const bool isFailed = isLeaderless || burns || (!past && isTrouble(condition));
     state_->setText(bridge_.showsFuture() ? tr("\u25C7 forecast")
+                    : isLeaderless        ? noLeaderText()
                     : burns               ? tr("\u25B2 unhealthy")
                     : late                ? tr("\u25B3 records late")
                     : rejects             ? tr("\u25B3 rows rejected")
@@ -206,9 +210,9 @@ void HealthHeader::showState()
                     : full                ? tr("\u25B3 warning")
                     : stood               ? conditionText(Condition::kStopped)
                                           : conditionText(past ? Condition::kRunning : condition));
-    setRole(state_, burns || (!past && isTrouble(condition)) ? QStringLiteral("failed")
-                    : full                                   ? QStringLiteral("high")
-                                                             : QString());
+    setRole(state_, isFailed ? QStringLiteral("failed")
+                    : full   ? QStringLiteral("high")
+                             : QString());
     state_->setToolTip(tipCell(bridge_.linkDescription()));
     time_->setText(timeText());
     setRole(time_, bridge_.paused() ? QStringLiteral("accent") : QStringLiteral("soft"));

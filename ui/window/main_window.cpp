@@ -125,7 +125,7 @@ void MainWindow::buildCentre()
     centre_->addWidget(parts_.pages);
     // A small window cuts pages off, or lets them scroll, and keeps its bars.
     centre_->setMinimumSize(360, 180);
-    column->addWidget(new SurvivorPanel(bridge_, theme_, centre), 1);
+    column->addWidget(new SurvivorPanel(bridge_, theme_, centre), 3);
     column->addWidget(centre_, 1);
     parts_.time = new TimeStrip(bridge_, theme_, centre);
     parts_.drawer = new Drawer(bridge_, *parts_.alerts, theme_, centre);

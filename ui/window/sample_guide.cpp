@@ -66,7 +66,7 @@ SampleGuide::SampleGuide(EngineBridge& bridge, const SampleStory& story, const T
         };
     };
     const bool onCluster = story_.state().onCluster;
-    add(tr("Play again"), open(onCluster));
+    again_ = add(tr("Play again"), open(onCluster));
     add(onCluster ? tr("Stop cluster and return") : tr("Repeat on a real cluster"),
         open(!onCluster));
     auto* column = new QVBoxLayout(this);
@@ -99,6 +99,8 @@ void SampleGuide::refresh()
     text_->setText(keepUnits(caption.text));
     text_->setToolTip(caption.text.toHtmlEscaped());
     setLabelRole(text_, state.problem.empty() ? "" : "failed");
+    again_->setVisible(state.step == SampleStep::kFailure || state.step == SampleStep::kEnded
+                       || !state.problem.empty());
     const ShardSnapshot* hot = hotShard();
     kill_->setVisible(state.step == SampleStep::kFailure && hot != nullptr && now.drills.empty()
                       && !bridge_.readOnly());

@@ -28,6 +28,7 @@ private:
     QLabel* title_;
     QLabel* text_;
     QPushButton* kill_ = nullptr;
+    QPushButton* again_ = nullptr;
 };
 
 }  // namespace foreshard::ui

@@ -52,14 +52,12 @@ SurvivorPanel::SurvivorPanel(EngineBridge& bridge, const Theme& theme, QWidget* 
     facts_->setAccessibleName(tr("Machines and incidents"));
     log_->setAccessibleName(tr("Log of the surviving machine"));
     log_->setFont(theme.mono());
-    log_->setLineWrapMode(QPlainTextEdit::NoWrap);
     auto* row = new QHBoxLayout;
     for (QPlainTextEdit* view : {facts_, log_}) {
         view->setReadOnly(true);
         row->addWidget(view, 1);
     }
     column().addLayout(row, 1);
-    setMaximumHeight(10 * space::kRowHeight);
     hide();
     auto* timer = new QTimer(this);
     connect(timer, &QTimer::timeout, this, &SurvivorPanel::refresh);
@@ -70,6 +68,7 @@ void SurvivorPanel::refresh()
 {
     const SnapshotPtr status = bridge_.link().survivor();
     if (std::exchange(shown_, status) == status) return;
+    setMaximumHeight((bridge_.newest() ? 10 : 20) * space::kRowHeight);
     setVisible(status != nullptr);
     if (!status) return;
     for (const HealthPart& part : alertPartsOf(*status))

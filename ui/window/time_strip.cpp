@@ -120,6 +120,8 @@ void TimeStrip::refresh()
         !bridge_.time().isAbsolute() && newest.wallMs - past_.toMs <= SnapshotHistory::kRecentMs;
     if (reachesNow_) past_.toMs = newest.wallMs;
     aheadMs_ = reachesNow_ ? forecastAheadMs(bridge_) : 0;
+    // A forecast of seconds sets intervals, and gives an operator no time to act.
+    if (aheadMs_ <= kHorizonMs.back() && !bridge_.showsFuture()) aheadMs_ = 0;
     future_ = aheadMs_ > 0 ? clusterFuture(newest) : FutureCurve{};
     actions_ = aheadMs_ > 0 ? plannedActions(newest) : std::vector<FutureAction>{};
     marks_ = happeningsOf(bridge_.history(), newest, notes_);
@@ -177,9 +179,11 @@ void TimeStrip::stepBy(int steps)
     const auto stepped = [&](WallMillis stepMs) {
         return shownMs() + steps * std::max<WallMillis>(1000, stepMs);
     };
-    if (bridge_.showsFuture() || (steps > 0 && !bridge_.paused()))
-        return aheadMs_ > 0 ? bridge_.time().showFuture(stepped(aheadMs_ / kFutureSteps))
-                            : bridge_.setPaused(false);
+    if (bridge_.showsFuture() || (steps > 0 && !bridge_.paused())) {
+        const WallMillis aheadMs = reachesNow_ ? forecastAheadMs(bridge_) : 0;
+        return aheadMs > 0 ? bridge_.time().showFuture(stepped(aheadMs / kFutureSteps))
+                           : bridge_.setPaused(false);
+    }
     bridge_.rewind(std::max(past_.fromMs, stepped(past_.lengthMs() / kPastSteps)));
 }
 

@@ -100,6 +100,9 @@ CatalogPanel::CatalogPanel(std::shared_ptr<const SqlService> sql, QWidget* paren
         group->setHidden(true);
     }
     column->addWidget(note_ = makeNote(tr("State of the catalog"), this));
+    column->addStretch(0);
+    filter_->hide();
+    tree_->hide();
     const Result<std::vector<CatalogEntry>> entries = sql_->entries();
     report(entries.ok() ? Status() : entries.error());
     for (std::size_t i = 0; entries.ok() && i < entries->size(); ++i)
@@ -108,10 +111,18 @@ CatalogPanel::CatalogPanel(std::shared_ptr<const SqlService> sql, QWidget* paren
 
 void CatalogPanel::report(const Status& status)
 {
-    showNote(*note_,
-             status.ok() ? tr("Double-click a file, topic or table to write its CREATE TABLE.")
-                         : jobMessage(status.error()),
-             !status.ok());
+    if (!status.ok()) return showNote(*note_, jobMessage(status.error()), true);
+    showNote(*note_, tree_->isHidden()
+                         ? tr("Files, topics and tables appear here.")
+                         : tr("Double-click a file, topic or table to write its CREATE TABLE."));
+}
+
+void CatalogPanel::showList()
+{
+    if (!tree_->isHidden()) return;
+    filter_->show();
+    tree_->show();
+    report({});
 }
 
 void CatalogPanel::showViews(const QStringList& names, bool ofJob)
@@ -121,6 +132,7 @@ void CatalogPanel::showViews(const QStringList& names, bool ofJob)
     group.setData(0, kItemNameRole, names);
     replaceChildren(group, names);
     group.setHidden(names.isEmpty());
+    if (!names.isEmpty()) showList();
     applyFilter();
 }
 
@@ -146,6 +158,7 @@ QTreeWidgetItem* CatalogPanel::addEntry(const CatalogEntry& entry)
         item->setToolTip(0, Qt::convertFromPlainText(plainText(entry.address)));
     if (entry.hasItems) item->setChildIndicatorPolicy(QTreeWidgetItem::ShowIndicator);
     tree_->insertTopLevelItem(tree_->indexOfTopLevelItem(ofEditor_), item);
+    showList();
     return item;
 }
 

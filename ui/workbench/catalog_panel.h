@@ -33,6 +33,7 @@ private:
     void listItems(QTreeWidgetItem* parent);
     void activate(QTreeWidgetItem* item);
     void openMenu(const QPoint& at);
+    void showList();
     void applyFilter();
     void report(const Status& status);
 

@@ -97,20 +97,19 @@ EditorPanel::EditorPanel(Parts parts, QWidget* parent)
     over_ = makeOptions(tr("Input of the query"),
                         {tr("Over the editor's tables"), tr("Over the running job's views")}, this);
     build_ = makeFormButton(tr("Build a query\u2026"), this);
-    QPushButton* run = makeFormButton(tr("Run query"), this);
-    run->setToolTip(tr("Shows the rows of the statement at the cursor (Ctrl+Enter)"));
-    setCornerWidgets(*tabs_, {over_, build_, run});
+    run_ = makeFormButton(tr("Run query"), this);
+    run_->setToolTip(tr("Shows the rows of the statement at the cursor (Ctrl+Enter)"));
+    setCornerWidgets(*tabs_, {over_, build_, run_});
     over_->hide();
     auto* column = new QVBoxLayout(this);
     column->addWidget(tabs_, 1);
     column->addLayout(buildNotes());
     connect(tabs_, &QTabWidget::currentChanged, this, [this] {
-        over_->setVisible(tabs_->currentWidget() == scratch_);
-        build_->setVisible(tabs_->currentWidget() == job_);
+        showButtons();
         if (adHoc_ && tabs_->currentWidget() != scratch_) followEdit();
     });
     connect(build_, &QPushButton::clicked, this, &EditorPanel::openForm);
-    connect(run, &QPushButton::clicked, this, &EditorPanel::runStatement);
+    connect(run_, &QPushButton::clicked, this, &EditorPanel::runStatement);
     for (const SqlEditor* editor : {job_, scratch_})
         connect(editor, &SqlEditor::runRequested, this, &EditorPanel::runStatement);
     // Highlighting counts as a change of the text too.
@@ -169,6 +168,16 @@ void EditorPanel::connectOutput()
 
 bool EditorPanel::usesFlags() const { return !tabs_->isTabVisible(tabs_->indexOf(job_)); }
 
+bool EditorPanel::isBlank() const { return !usesFlags() && job_->sql() == newJobText(); }
+
+void EditorPanel::showButtons()
+{
+    const bool isAdHoc = tabs_->currentWidget() == scratch_;
+    over_->setVisible(isAdHoc);
+    build_->setVisible(tabs_->currentWidget() == job_ && !isBlank());
+    run_->setVisible(isAdHoc || !isBlank());
+}
+
 void EditorPanel::load(const std::optional<QString>& text)
 {
     std::exchange(loaded_, {}).request_stop();
@@ -195,10 +204,11 @@ void EditorPanel::followEdit()
 {
     if (std::exchange(adHoc_, std::nullopt)) parts_.output.stop({}, false);
     // The first statement of a new job hides the editor's own instructions.
-    if (declaring_.empty() && job_->sql() == newJobText())
+    if (declaring_.empty() && isBlank())
         showNote(*news_, job_->placeholderText());
     else if (declaring_.empty())
         news_->hide();
+    showButtons();
     refresh();
 }
 

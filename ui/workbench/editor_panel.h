@@ -48,6 +48,8 @@ public:
     Check check() const { return check_; }
     // False while the output is that of another query.
     bool showsJob() const { return !adHoc_; }
+    // The text is still that of a new job.
+    bool isBlank() const;
 
     void declare(WantedTable request);
     void showView(const QString& name, bool ofRunningJob);
@@ -68,6 +70,7 @@ private:
     };
 
     QLayout* buildNotes();
+    void showButtons();
     void connectOutput();
     void followEdit();
     void checkJob();
@@ -86,6 +89,7 @@ private:
     SqlEditor* scratch_ = nullptr;
     QComboBox* over_ = nullptr;
     QPushButton* build_ = nullptr;
+    QPushButton* run_ = nullptr;
     QLabel* news_ = nullptr;
     QLabel* error_ = nullptr;
     QPushButton* goToError_ = nullptr;

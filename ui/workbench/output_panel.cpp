@@ -64,6 +64,7 @@ OutputPanel::OutputPanel(const Theme& theme, QWidget* parent)
     setCornerWidgets(*tabs_, {title_, outputs_});
     auto* column = new QVBoxLayout(this);
     column->addWidget(tabs_, 1);
+    column->addStretch(0);
     column->addLayout(buildSummary());
     pause_.setSingleShot(true);
     connect(&pause_, &QTimer::timeout, this, &OutputPanel::advance);
@@ -105,6 +106,7 @@ void OutputPanel::stop(const QString& reason, bool clears)
         button->hide();
     showNote(*summary_, reason);
     if (!clears) return;
+    tabs_->hide();
     plan_->clear();
     title_->hide();
     outputs_->hide();
@@ -114,6 +116,7 @@ void OutputPanel::stop(const QString& reason, bool clears)
 void OutputPanel::start(const QString& title, const PreparedQuery& prepared)
 {
     stop(tr("Reading\u2026"), !prepared.query);
+    tabs_->show();
     showNote(*title_, title);
     plan_->setPlainText(QString::fromStdString(prepared.plan));
     unknown_ = prepared.unknownServers;

@@ -460,7 +460,7 @@ void Workbench::showButtons()
                              : opened_.active   ? tr("Save and restart")
                              : !opened_.resumes ? tr("Save and start")
                                                 : tr("Save and resume"));
-    header_.save->setVisible(!target && !opened_.active);
+    header_.save->setVisible(!target && !opened_.active && !editor_->isBlank());
     header_.name->setEnabled(!target);
     if (target) header_.reprocess->hide();
     for (QPushButton* button : {header_.save, header_.primary})

@@ -2,11 +2,13 @@
 #include "app/console/demo/sample_script.h"
 #include "engine/common/model/scaling/recovery_target.h"
 #include "tests/app/console/console_rig.h"
+#include "ui/overview/stage_card.h"
 #include "ui/window/sample_texts.h"
 #include "ui/workbench/editor_panel.h"
 #include "ui/workbench/sql_editor.h"
 
 #include <QDirIterator>
+#include <QTabBar>
 
 using namespace foreshard;
 using namespace foreshard::ui;
@@ -23,6 +25,23 @@ void copyFiles(const QString& from, const QString& to)
         const QString target = to + all.next().mid(from.size());
         QDir().mkpath(QFileInfo(target).path());
         if (!target.endsWith(u".lock")) QFile::copy(all.filePath(), target);
+    }
+}
+
+// Adds the visible buttons, fields, drop-downs, trees, tabs and menus. The cards of the graph
+// are left out, because their number depends on the job.
+void addControls(const QWidget& window, std::set<std::pair<const QWidget*, int>>& controls)
+{
+    for (const QWidget* one : window.findChildren<QWidget*>()) {
+        if (!one->isVisible() || dynamic_cast<const StageCard*>(one) != nullptr) continue;
+        if (const auto* tabs = qobject_cast<const QTabBar*>(one))
+            for (int tab = 0; tab < tabs->count(); ++tab)
+                if (tabs->isTabVisible(tab)) controls.emplace(one, tab);
+        for (int menu = 0; one->inherits("QMenuBar") && menu < one->actions().size(); ++menu)
+            controls.emplace(one, menu);
+        for (const char* kind :
+             {"QAbstractButton", "QComboBox", "QLineEdit", "QPlainTextEdit", "QTreeView"})
+            if (one->inherits(kind)) controls.emplace(one, 0);
     }
 }
 
@@ -46,6 +65,21 @@ private Q_SLOTS:
         std::ranges::sort(shards, std::greater<>(), &ShardSnapshot::recordsIn);
         QCOMPARE(shards.at(0).node, shards.at(1).node);
         QVERIFY(shards.at(1).recordsIn > 2 * shards.at(2).recordsIn);
+    }
+
+    void welcomeWorkbenchAndOverview_haveAtMostFortyControls()
+    {
+        ConsoleRig rig;
+        std::set<std::pair<const QWidget*, int>> controls;
+        addControls(rig.window(), controls);
+        QVERIFY(rig.press("New job") && rig.says("appear here as you type"));
+        addControls(rig.window(), controls);
+        rig.window().consoleActions().demo->trigger();
+        QVERIFY(rig.says("1 of 4") && rig.window().current()->showView(u"overview"_s));
+        QVERIFY(rig.says("Time:"));
+        addControls(rig.window(), controls);
+        qInfo("%zu controls", controls.size());
+        QVERIFY(controls.size() > 20 && controls.size() <= 40);
     }
 
     void script_announcesItsBurst_andLeavesTheDragToTheUser()

@@ -134,7 +134,8 @@ private Q_SLOTS:
         w.link.status.job = {JobPhase::kRunning, 1, 2};
         w.link.status.job.task = {w.link.sent.at(0).task, JobAction::kDeploy, JobTaskState::kDone};
 
-        QVERIFY(w.until([&] { return w.deployed && w.button(u"Rescale\u2026") != nullptr; }));
+        QVERIFY(w.until([&] { return w.deployed && w.button(u"Stop") != nullptr; }));
+        QVERIFY(w.actions.action(JobAct::kRescale)->isEnabled());
         QVERIFY(w.deployed.value().value());
     }
 

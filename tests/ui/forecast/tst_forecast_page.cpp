@@ -240,6 +240,10 @@ private Q_SLOTS:
         QCOMPARE(card.rows.at(4).join(u'|'), u"+ Replay an interval|≈300 ms|≈150 ms"_s);
         QCOMPARE(card.rows.at(5).join(u'|'), u"= Recovery time|≈330 ms|≈180 ms"_s);
         QVERIFY(checkpointEffectText(now, {}).contains(u"recovery ≈330 ms"));
+
+        now.shards[0].intervalMs = 500;
+        QCOMPARE(effectCards(now, {}).at(1).rows.size(), 1U);
+        QVERIFY(checkpointEffectText(now, {}).contains(u"save nothing"));
     }
 
     void page_ofAPartitionedCluster_hasAForecastAndABacktest()

@@ -2,7 +2,11 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/partitions.h"
 #include "tests/support/shown_words.h"
+#include "tests/ui/timeline/edited_link.h"
 #include "ui/board/board_view.h"
+#include "ui/board/partition_frame_item.h"
+#include "ui/board/shard_card_item.h"
+#include "ui/bridge/alert_watch.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/inspector/inspector_dock.h"
@@ -151,6 +155,58 @@ private Q_SLOTS:
             shown.bench.run(1);
         }
         QVERIFY(shown.window.messages().asking());
+    }
+
+    void lostQuorum_isAnAlert_andEndsEveryVerdict()
+    {
+        EditedLink link;
+        EngineBridge bridge{link};
+        Theme theme;
+        MainWindow window(bridge, theme, {.startView = u"machines"_s, .persist = false});
+        window.show();
+        link.now = largeJob();
+        link.now.state = EngineState::kRunning;
+        link.now.uptimeSeconds = 100;
+        link.now.diagnosis.summary = "Caught up";
+        for (MachineSnapshot& machine : link.now.machines)
+            machine.lastHeardMs = 0;
+        link.publish();
+        const auto hasVerdict = [&window] {
+            return std::ranges::any_of(window.findChildren<QTableView*>(), [](QTableView* table) {
+                return table->isVisible()
+                       && table->model()->index(0, 2).data().toString().contains(u"safe to stop");
+            });
+        };
+        QTRY_VERIFY(hasVerdict());
+
+        ClusterSnapshot alone = link.now;
+        alone.diagnosis.summary = "there is no quorum";
+        alone.diagnosis.findings = {{"no-quorum", EventSeverity::kError, "there is no quorum"}};
+        alone.diagnosis.findings[0].sinceMs = alone.wallMs;
+        link.alone = std::make_shared<const ClusterSnapshot>(alone);
+        link.publish();
+
+        const auto& header = *window.findChild<HealthHeader*>();
+        QTRY_VERIFY(showsText(header, u"no leader"_s));
+        QCOMPARE(header.sentence(), QString());
+        QTRY_VERIFY(!hasVerdict());
+        QTRY_COMPARE(window.alerts().loud(), 1U);
+    }
+
+    void slowRecovery_ofAPartition_leavesTheSharesOnItsCards()
+    {
+        OnCall shown(u"board"_s, [](ClusterSnapshot& now) {
+            divideIntoPartitions(now, 2);
+            now.shards[0].promiseKept = false;
+        });
+        int frames = 0;
+        for (const QGraphicsItem* item : shown.window.boardView().board().items()) {
+            if (const auto* card = dynamic_cast<const ShardCardItem*>(item))
+                QVERIFY(!card->spokenText().contains(u"slow recovery"));
+            if (const auto* frame = dynamic_cast<const PartitionFrameItem*>(item))
+                frames += frame->spokenText().contains(u"slow recovery") ? 1 : 0;
+        }
+        QCOMPARE(frames, 1);
     }
 
     void smallWindow_keepsTheReasonForItsState()

@@ -16,7 +16,8 @@ public:
         return sent.size();
     }
     std::vector<CommandReply> takeReplies() override { return {}; }
-    LinkState state() const override { return LinkState::kConnected; }
+    LinkState state() const override { return alone ? LinkState::kLost : LinkState::kConnected; }
+    SnapshotPtr survivor() const override { return alone; }
     std::string description() const override { return "test"; }
     bool readOnly() const override { return false; }
     bool requestHistory(const HistoryCommand& /*request*/) override
@@ -40,6 +41,7 @@ public:
     }
 
     ClusterSnapshot now;
+    SnapshotPtr alone;  // the status of a machine without a leader
     std::optional<HistoryPeriod> stored;
     std::vector<CommandBody> sent;
 

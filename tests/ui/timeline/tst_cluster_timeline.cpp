@@ -132,7 +132,7 @@ private Q_SLOTS:
     {
         ClusterPage page;
         IntervalGain& gain = page.now.intervalGain;
-        gain.singleIntervalMs = 1000;
+        gain.singleIntervalMs = 700;
         gain.singleBytesPerSecond = gain.singleCheckpointsPerSecond = 1;
         page.now.shards[2].recoveryEstimateMs = page.now.partitions[1].recoveryEstimateMs = 2000;
         page.bridge.setPartitionFilter(0);

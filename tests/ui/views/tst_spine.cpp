@@ -457,6 +457,8 @@ private Q_SLOTS:
         const auto click = [&](int tab) {
             QTest::mouseClick(tabs, Qt::LeftButton, {}, tabs->tabRect(tab).center());
         };
+        QVERIFY(!tabs->isTabVisible(Drawer::kAudit));
+        click(Drawer::kAlerts);
         click(Drawer::kAudit);
         QVERIFY(stage.drawer.isOpen());
         const auto& rows = stage.drawer.rows();
