@@ -80,7 +80,7 @@ class Balance(PartitionedTest):
             seconds.append(resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before)
         per_character = (seconds[1] - seconds[0]) / rows / (long_review - SHORT_REVIEW)
         busy_rate = self.rate * BUSY_SHARE
-        return round(asked("DEMAND", 0.85) * asked("CORES", 0.5) / busy_rate / per_character)
+        return round(asked("DEMAND", 1.15) * asked("CORES", 0.5) / busy_rate / per_character)
 
     def raise_cost(self, length, is_announced):
         self.report("short reviews")
