@@ -119,7 +119,7 @@ class Faults:
 
 class AlertProcess(Faults, AlertingTest):
     def test_the_end_of_a_backlog(self):
-        self.change = lambda row: row | {"cost": asked("COST", 150_000)}
+        self.change = lambda row: row | {"cost": asked("COST", 70_000)}
         self.begin(SCORED, nodes=1)
         self.engine.send_signal(signal.SIGSTOP)
         time.sleep(40)

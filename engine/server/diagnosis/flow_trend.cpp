@@ -8,6 +8,8 @@ namespace {
 
 constexpr WallMillis kTrendMs = 30'000;
 constexpr WallMillis kSpeedNeedsMs = 5000;
+constexpr WallMillis kPauseMinMs = 10'000;
+constexpr WallMillis kPauseSettlesMs = 2000;
 constexpr std::int64_t kBusyLagMs = 1000;
 constexpr double kGrowingLagPerMs = 0.03;
 constexpr double kHotShareMin = 0.5;
@@ -56,9 +58,12 @@ void FlowTrend::add(const ClusterSnapshot& status, bool isBlocked)
             earlier.late = earlier.deadLetters = earlier.valueErrors = kUnknown;
         counts.late = counts.deadLetters = counts.valueErrors = kUnknown;
     }
-    if (counts_.empty() || isBlocked || status.flow.lagMs < kBusyLagMs)
-        busySinceMs_ = status.wallMs;
+    // The input that has piled up during a pause is found at once, and is no measure of its rate.
+    const bool wasCalm = counts_.empty() || newest().lagMs < kBusyLagMs;
     counts_.push_back(std::move(counts));
+    const bool wasPaused = status.wallMs - ago(kPauseSettlesMs).wallMs > kPauseMinMs;
+    if (wasCalm || wasPaused || isBlocked || status.flow.lagMs < kBusyLagMs)
+        busySinceMs_ = status.wallMs;
     while (counts_.size() > 2 && status.wallMs - counts_[1].wallMs >= kTrendMs)
         counts_.pop_front();
     addHotKeys(status);

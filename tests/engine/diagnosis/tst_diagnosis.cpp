@@ -103,6 +103,27 @@ private Q_SLOTS:
                  finding::kSlowSink);
     }
 
+    void endOfABacklog_ignoresThePauseThatCausedIt()
+    {
+        DiagnosisCore core;
+        ClusterSnapshot status = runningJob();
+        core.observe(status, {});
+        status.wallMs += 40'000;
+        const WallMillis resumedMs = status.wallMs;
+        core.observe(status, {});
+        Diagnosis diagnosis;
+        for (std::uint64_t second = 1; second <= 10; ++second) {
+            status.wallMs += 1000;
+            status.flow.lagMs = 30'000;
+            status.source.recordsIn = 8000 + 200 * second;
+            status.flow.unappliedRecords = 8000 - 200 * second;
+            diagnosis = core.observe(status, {});
+        }
+        const auto backlog = std::ranges::find(diagnosis.outlooks, "backlog", &Outlook::code);
+        QVERIFY(backlog != diagnosis.outlooks.end());
+        QVERIFY(std::abs(backlog->atMs - resumedMs - 40'000) <= 1000);
+    }
+
     void shortBursts_raiseNoAlert()
     {
         for (int seconds = 1; seconds < 40; ++seconds)
