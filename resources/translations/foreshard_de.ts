@@ -24,6 +24,8 @@
     <message><source>4 of 4: Recover from a failure</source><translation>4 von 4: Einen Ausfall überstehen</translation></message>
     <message><source>The lag was %1 at its highest, and is now %2.</source><translation>Der Rückstand betrug höchstens %1 und ist jetzt %2.</translation></message>
     <message><source>3 of 4: The shard has moved while the job ran</source><translation>3 von 4: Der Shard ist im laufenden Job umgezogen</translation></message>
+    <message><source>3 of 4: The shard is moving while the job runs</source><translation>3 von 4: Der Shard zieht im laufenden Job um</translation></message>
+    <message><source>The lag is %1.</source><translation>Der Rückstand beträgt %1.</translation></message>
     <message><source>%1 has both busy shops, and the lag is %2. To keep its replay short, %3 takes a checkpoint every %4; quiet shards wait up to %5.</source><translation>%1 hat beide ausgelasteten Shops, und der Rückstand ist %2. Damit das Nachspielen kurz bleibt, schreibt %3 alle %4 einen Checkpoint; ruhige Shards warten bis zu %5.</translation></message>
     <message><source>3 of 4: Drag %1 to another column</source><translation>3 von 4: Ziehen Sie %1 in eine andere Spalte</translation></message>
     <message><source>The shop has announced a sale. More rows take longer to replay, so the interval of %1 has already gone from %2 to %3. Quiet shards still wait up to %4.</source><translation>Der Shop hat eine Aktion angekündigt. Mehr Zeilen brauchen länger zum Nachspielen, daher ist das Intervall von %1 schon von %2 auf %3 gewechselt. Ruhige Shards warten weiter bis zu %4.</translation></message>
@@ -90,8 +92,8 @@
     <message><source>Show the machines and logs</source><translation>Maschinen und Logs zeigen</translation></message>
     <message><source>Time: %1. Busy threads: %2, waiting for a processor: %3.</source><translation>Zeit: %1. Beschäftigte Threads: %2, auf einen Prozessor wartend: %3.</translation></message>
     <message><source>%1. Effect: %2.</source><translation>%1. Auswirkung: %2.</translation></message>
-    <message><source>resolved after %1, began %2</source><translation>behoben nach %1, Beginn %2</translation></message>
-    <message><source>open for %1, began %2</source><translation>offen seit %1, Beginn %2</translation></message>
+    <message><source>incident, resolved after %1, began %2</source><translation>Vorfall, behoben nach %1, Beginn %2</translation></message>
+    <message><source>incident, open for %1, began %2</source><translation>Vorfall, offen seit %1, Beginn %2</translation></message>
     <message><source>1 % of the records take longer than this to reach the sink, or the results if there is no sink.</source><translation>1 % der Datensätze brauchen länger bis zur Senke oder, ohne Senke, bis zu den Ergebnissen.</translation></message>
     <message><source>Send a test alert</source><translation>Testalarm senden</translation></message>
     <message><source>Whoever receives the alerts is notified.</source><translation>Die Empfänger der Alarme werden benachrichtigt.</translation></message>
@@ -740,7 +742,7 @@
     <message><source>Latest plan: %1 · %2</source><translation>Neuester Plan: %1 · %2</translation></message>
     <message><source>Hide plans</source><translation>Pläne ausblenden</translation></message>
     <message><source>All plans (%1)</source><translation>Alle Pläne (%1)</translation></message>
-    <message><source>slow recovery</source><translation>Ziel verfehlt</translation></message>
+    <message><source>recovery at risk</source><translation>Ziel gefährdet</translation></message>
     <message><source>%1 on %2, forecast load %3, %4</source><translation>%1 auf %2, prognostizierte Last %3, %4</translation></message>
     <message><source>standby on %1</source><translation>Standby auf %1</translation></message>
     <message><source>Low (p10)</source><translation>Niedrig (p10)</translation></message>
@@ -1034,6 +1036,11 @@
     <message><source>it has not finished yet</source><translation>noch nicht fertig</translation></message>
     <message><source>being read</source><translation>wird gelesen</translation></message>
     <message><source>accepting rows</source><translation>nimmt Zeilen an</translation></message>
+    <message><source>waiting for rows</source><translation>wartet auf Zeilen</translation></message>
+    <message><source>paused until the sink accepts rows</source><translation>angehalten, bis die Senke Zeilen annimmt</translation></message>
+    <message><source>paused while the job catches up</source><translation>angehalten, während der Job aufholt</translation></message>
+    <message><source>%1 at the last read</source><translation>%1 beim letzten Lesen</translation></message>
+    <message><source>paused</source><translation>angehalten</translation></message>
     <message><source>Its hottest key is %1, with %2 of its records.</source><translation>Sein häufigster Schlüssel ist %1, mit %2 seiner Records.</translation></message>
     <message><source>Name (replaces a layout with the same name):</source><translation>Name (ersetzt eine gleichnamige Anordnung):</translation></message>
     <message><source>Its shards are being restored from their checkpoints, and the node is restarted.</source><translation>Seine Shards werden aus ihren Checkpoints wiederhergestellt, und er startet neu.</translation></message>
@@ -1413,7 +1420,7 @@
     <message><source>The job is not keeping up. Records that still wait are not counted yet.</source><translation>Der Job kommt nicht nach. Wartende Records sind noch nicht gezählt.</translation></message>
     <message><source>Nodes take time to start, so they must be ordered early.</source><translation>Knoten brauchen Zeit zum Starten und müssen daher früh bestellt werden.</translation></message>
     <message><source>Demand will quadruple, and a node will be killed.</source><translation>Die Nachfrage wird sich vervierfachen, und ein Knoten wird beendet.</translation></message>
-    <message><source>Any old or imported input is shown whole weeks later.</source><translation>Alte oder importierte Eingaben erscheinen um ganze Wochen verschoben.</translation></message>
+    <message><source>Older or imported load is shifted by whole weeks.</source><translation>Ältere oder importierte Last ist um ganze Wochen verschoben.</translation></message>
     <message><source>%1 (%2 checkpoints/s, highest recovery estimate %3)</source><translation>%1 (%2 Checkpoints/s, höchste geschätzte Wiederherstellungszeit %3)</translation></message>
     <message><source>Horizon</source><translation>Horizont</translation></message>
     <message><source>Load, forecast and capacity appear here while the job is running.</source><translation>Last, Prognose und Kapazität erscheinen hier, solange der Job läuft.</translation></message>
@@ -1571,7 +1578,7 @@
     <message><source>Show this moment</source><translation>Diesen Moment zeigen</translation></message>
     <message><source>Silence for an hour</source><translation>1 Stunde stumm</translation></message>
     <message><source>, silenced until %1</source><translation>, stumm bis %1</translation></message>
-    <message><source>since %1</source><translation>seit %1</translation></message>
+    <message><source>alert since %1</source><translation>Alarm seit %1</translation></message>
     <message><source>Sink</source><translation>Senke</translation></message>
     <message><source>Size</source><translation>Größe</translation></message>
     <message><source>Size of the cards</source><translation>Größe der Karten</translation></message>

@@ -64,7 +64,7 @@ QString PartitionFrameItem::stateText() const
                    : QObject::tr("guest shards");
     if (look_.drafted)
         return QObject::tr("draft \u2192 %1").arg(nodeName(*style_.cluster, *look_.drafted));
-    return recoversSlowly(style_, key_.partition) ? QObject::tr("slow recovery")
+    return recoversSlowly(style_, key_.partition) ? QObject::tr("recovery at risk")
                                                   : partitionStateText(partition_);
 }
 

@@ -85,7 +85,7 @@ QString ShardCardItem::problemText() const
     if (shard_.predicted > kOneNode) return QObject::tr("needs a split");
     // A partition recovers as a whole, so its frame and not each of its cards reports that.
     const bool isSlow = !shard_.promiseKept && style_.cluster->partitions.empty();
-    return isSlow && !style_.forecast ? QObject::tr("slow recovery") : QString();
+    return isSlow && !style_.forecast ? QObject::tr("recovery at risk") : QString();
 }
 
 double ShardCardItem::shareOfLoad() const

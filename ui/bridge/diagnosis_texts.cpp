@@ -43,6 +43,13 @@ QString capitalised(const QString& text) { return text.left(1).toUpper() + text.
 
 }  // namespace
 
+const Finding* findingWith(const ClusterSnapshot& snapshot, std::string_view code)
+{
+    const std::vector<Finding>& all = snapshot.diagnosis.findings;
+    const auto found = std::ranges::find(all, code, &Finding::code);
+    return found == all.end() ? nullptr : &*found;
+}
+
 Remedy remedyOf(const Finding& finding)
 {
     using namespace finding;
@@ -114,8 +121,8 @@ QString incidentSpanText(const Incident& incident)
 {
     const QString began =
         QDateTime::fromMSecsSinceEpoch(incident.beganMs).toString(u"yyyy-MM-dd HH:mm t");
-    return (incident.isOver ? QObject::tr("resolved after %1, began %2")
-                            : QObject::tr("open for %1, began %2"))
+    return (incident.isOver ? QObject::tr("incident, resolved after %1, began %2")
+                            : QObject::tr("incident, open for %1, began %2"))
         .arg(formatAge(incident.seenMs - incident.beganMs), began);
 }
 

@@ -10,6 +10,8 @@ struct Remedy {
     bool editsSql = false;  // instead of the target
 };
 
+// Null if the diagnosis has no finding with that code.
+const Finding* findingWith(const ClusterSnapshot& snapshot, std::string_view code);
 Remedy remedyOf(const Finding& finding);
 // The first one has the diagnosis's sentence.
 std::vector<HealthPart> alertPartsOf(const ClusterSnapshot& snapshot);

@@ -295,7 +295,9 @@ void addWorstDeath(const ClusterSnapshot& snapshot, const HealthLimits& limits,
             slowest = &shard;
     }
     if (slowest == nullptr || slowest->recoveryEstimateMs <= 0) return;
-    const std::int64_t estimateMs = slowest->recoveryEstimateMs + leaderLossMs(snapshot);
+    std::int64_t estimateMs = slowest->recoveryEstimateMs + leaderLossMs(snapshot);
+    for (const PartitionSnapshot& partition : snapshot.partitions)
+        estimateMs = std::max(estimateMs, partition.recoveryEstimateMs);
     QString text = tr("worst-case recovery: %1").arg(formatMillis(static_cast<double>(estimateMs)));
     const bool exceeds = limits.recoveryMs > 0 && estimateMs > limits.recoveryMs;
     if (const std::int64_t tookMs = measuredRecoveryMs(snapshot); tookMs > estimateMs && !exceeds)

@@ -116,9 +116,9 @@ PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanSte
         placed[shard.id] = {&shard, shard.node, loadToPlanWith(shard)};
         before[shard.node] += loadToPlanWith(shard);
     }
-    // A machine also reads, parses and writes for its partitions.
+    // A machine also reads, parses and writes for its partitions. A new worker has no forecast yet.
     for (const NodeSnapshot& node : snapshot.nodes)
-        if (!snapshot.partitions.empty()) before[node.id] = node.predicted;
+        if (!snapshot.partitions.empty()) before[node.id] = std::max(node.predicted, node.load);
     PlanEffect effect;
     std::map<NodeId, double> gained;
     for (const PlanStep& step : steps) {

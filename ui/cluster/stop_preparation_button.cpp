@@ -41,6 +41,7 @@ void StopPreparationButton::begin()
                    "running until you stop it."),
         .disruptive = true};
     confirmChange(button_, bridge_.access(), change, [this, machine = machine_] {
+        ready_.clear();
         preparation_.emplace(machine);
         clock_.start();
         advance();
@@ -50,7 +51,12 @@ void StopPreparationButton::begin()
 void StopPreparationButton::advance()
 {
     constexpr qint64 kPatienceMs = 600'000;
-    if (!preparation_ || !bridge_.takesCommands()) return;
+    if (!bridge_.takesCommands()) return;
+    if (!ready_.empty() && stopVerdictOf(*bridge_.newest(), ready_).safety != StopSafety::kReady) {
+        ready_.clear();
+        progress_->hide();
+    }
+    if (!preparation_) return;
     const StopVerdict verdict = preparation_->advance(*bridge_.newest(), clock_.elapsed());
     const QString name = plainText(preparation_->machine());
     const bool isLate = clock_.hasExpired(kPatienceMs);
@@ -60,6 +66,7 @@ void StopPreparationButton::advance()
         if (verdict.step) bridge_.send(*verdict.step, {}, {.confirmed = true});
         return;
     }
+    ready_ = verdict.safety == StopSafety::kReady ? preparation_->machine() : std::string();
     preparation_.reset();
     if (verdict.safety == StopSafety::kReady)
         return progress_->setText(

@@ -24,6 +24,7 @@ private:
     QPushButton* button_;
     QLabel* progress_;
     std::string machine_;
+    std::string ready_;  // the machine that the note says can be stopped
     std::optional<StopPreparation> preparation_;
     QElapsedTimer clock_;
 };

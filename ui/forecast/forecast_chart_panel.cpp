@@ -85,7 +85,7 @@ void ForecastChartPanel::refresh(SnapshotPtr now)
         now_ && now_->capacity.clockSpeed <= 1
         && 60 * static_cast<double>(now_->capacity.historyMinutes - 1) > now_->uptimeSeconds;
     const QString note =
-        predatesRun ? tr("Any old or imported input is shown whole weeks later.") : QString();
+        predatesRun ? tr("Older or imported load is shifted by whole weeks.") : QString();
     title_->setText(showsRate() ? note : band_->scene().title);
 }
 

@@ -76,9 +76,10 @@ void AlertsPanel::refresh(const AlertWatch& alerts)
         if (i >= shown_.size()) continue;
         const Alert& alert = shown_[i];
         const bool failed = alert.tone == HealthTone::kFailed;
-        row.text->setText((failed ? QStringLiteral("\u2715 ") : QStringLiteral("\u25B3 "))
-                          + alert.text);
-        row.text->setToolTip(tipCell(alert.why));
+        // The banner and the Alerts list have room for the whole text.
+        const QString text = fontMetrics().elidedText(alert.text, Qt::ElideRight, 2 * width());
+        row.text->setText((failed ? QStringLiteral("\u2715 ") : QStringLiteral("\u25B3 ")) + text);
+        row.text->setToolTip(tipCell(text == alert.text ? alert.why : alert.text));
         const QColor& ink = failed ? theme_.tokens().failed : theme_.tokens().loadMedium;
         const QString style = QStringLiteral("QLabel { color: %1 }").arg(ink.name());
         if (row.text->styleSheet() != style) row.text->setStyleSheet(style);

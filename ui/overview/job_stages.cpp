@@ -1,7 +1,9 @@
 #include "ui/overview/job_stages.h"
 
+#include "engine/common/model/finding_codes.h"
 #include "engine/common/model/row_account.h"
 #include "engine/common/model/time_shares.h"
+#include "ui/bridge/diagnosis_texts.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/overview/account_texts.h"
@@ -127,8 +129,9 @@ std::vector<JobStage> operatorStages(const ClusterSnapshot& snapshot, StageMomen
     return stages;
 }
 
-JobStage sinkStage(const SinkSnapshot& sink, StageMoment moment)
+JobStage sinkStage(const ClusterSnapshot& snapshot, StageMoment moment)
 {
+    const SinkSnapshot& sink = snapshot.sink;
     static const QRegularExpression kBetween(QStringLiteral(", (?=\\w+:)"));
     JobStage stage;
     if (sink.uri.empty()) {
@@ -142,7 +145,8 @@ JobStage sinkStage(const SinkSnapshot& sink, StageMoment moment)
     stage.title = stage.details.size() > 1 ? QObject::tr("Sinks") : QObject::tr("Sink");
     stage.view = QStringLiteral("streams");
     const bool now = moment == StageMoment::kNow;
-    stage.failed = now && !sink.problem.empty();
+    stage.failed =
+        now && (!sink.problem.empty() || findingWith(snapshot, finding::kSinkRefusing) != nullptr);
     if (stage.failed) stage.state = QObject::tr("not writing");
     stage.figures = {
         {QObject::tr("Rows written"), now ? formatCount(sink.rows) : unknownText()},
@@ -313,7 +317,7 @@ JobStages stagesOf(const ClusterSnapshot& snapshot, StageMoment moment)
                      {},
                      operatorStages(snapshot, moment),
                      {},
-                     sinkStage(snapshot.sink, moment)};
+                     sinkStage(snapshot, moment)};
     if (isPartitioned(&snapshot) && snapshot.sink.uri.empty())
         stages.sink.details = QStringList{QObject::tr("In the partitions' state")};
     if (moment == StageMoment::kStored) return stages;

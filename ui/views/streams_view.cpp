@@ -7,6 +7,8 @@
 #include "ui/widgets/empty_label.h"
 #include "ui/widgets/figure_list.h"
 #include "ui/widgets/plain_table.h"
+#include "ui/bridge/diagnosis_texts.h"
+#include "engine/common/model/finding_codes.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>
@@ -21,12 +23,33 @@ namespace {
 
 constexpr int kStackedFrom = 680;  // pixels of the page's height
 
+// The ends of the input are known only as of the last read.
+bool isReadingPaused(const ClusterSnapshot& snapshot)
+{
+    return snapshot.flow.sourceBlocked >= kOneNode / 2 && !snapshot.source.end;
+}
+
+QString sinkStateOf(const ClusterSnapshot& snapshot)
+{
+    if (!snapshot.sink.problem.empty()) return engineText(snapshot.sink.problem);
+    for (const char* const code : {finding::kSinkRefusing, finding::kSlowSink})
+        if (const Finding* const found = findingWith(snapshot, code))
+            return engineText(found->text);
+    return snapshot.flow.writtenPerSecond > 0 || !snapshot.flow.measured
+               ? QObject::tr("accepting rows")
+               : QObject::tr("waiting for rows");
+}
+
 QString stateOf(const ClusterSnapshot& snapshot, bool live)
 {
     const SourceSnapshot& source = snapshot.source;
     if (!source.problem.empty()) return engineText(source.problem);
     if (source.end) return QObject::tr("ended");
-    return live ? QObject::tr("being read") : QObject::tr("no engine is running");
+    if (!live) return QObject::tr("no engine is running");
+    if (findingWith(snapshot, finding::kSinkRefusing) != nullptr && snapshot.recordsPerSecond <= 0)
+        return QObject::tr("paused until the sink accepts rows");
+    return isReadingPaused(snapshot) ? QObject::tr("paused while the job catches up")
+                                     : QObject::tr("being read");
 }
 
 QString addressesOf(const SourceSnapshot& source)
@@ -42,11 +65,13 @@ QString amountOf(const SourceSight& sight, std::uint64_t amount)
     return sight.unit == "bytes" ? formatBytes(amount) : formatCount(amount);
 }
 
-QString lagOf(const SourceSight& sight)
+QString lagOf(const ClusterSnapshot& snapshot)
 {
+    const SourceSight& sight = snapshot.source.sight;
     if (sight.partCount == 0) return unknownText();
-    const QString lag = amountOf(sight, sight.lag)
-                        + (sight.unit == "bytes" ? QString() : u' ' + engineText(sight.unit));
+    QString lag = amountOf(sight, sight.lag)
+                  + (sight.unit == "bytes" ? QString() : u' ' + engineText(sight.unit));
+    if (isReadingPaused(snapshot)) lag = QObject::tr("%1 at the last read").arg(lag);
     if (sight.partCount <= sight.parts.size()) return lag;
     return QObject::tr("%1; the table shows the %2 of %3 parts with the highest lag")
         .arg(lag, formatCount(sight.parts.size()), formatCount(sight.partCount));
@@ -165,7 +190,7 @@ void StreamsView::refresh()
     if (!snapshot || !isVisible()) return;
     showSource(*snapshot);
     showSink(*snapshot);
-    showParts(snapshot->source.sight);
+    showParts(*snapshot);
     showRejects(snapshot->source);
     const QString now = bridge_.live() ? formatRate(snapshot->recordsPerSecond) : unknownText();
     rate_->setWords(now, now);
@@ -197,7 +222,7 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
                                 ? formatCount(accepted)
                                 : tr("%1 since start-up").arg(formatCount(source.recordsIn));
     source_->setFigures(
-        {addressesOf(source), stateOf(snapshot, live), lagOf(source.sight),
+        {addressesOf(source), stateOf(snapshot, live), lagOf(snapshot),
          live ? formatRate(snapshot.recordsPerSecond) : unknownText(), formatBytes(source.bytesIn),
          records, offsetsOf(snapshot),
          bridge_.rewound() ? QString() : shuffleOf(source.sight.shuffle), engineText(source.note),
@@ -227,21 +252,27 @@ void StreamsView::showSink(const ClusterSnapshot& snapshot)
     }
     sink_->setFigures(
         {plainText(sink.uri),
-         sink.problem.empty() ? tr("accepting rows") : engineText(sink.problem),
+         sinkStateOf(snapshot),
          formatCount(sink.rows), formatBytes(sink.bytes), formatBytes(sink.pendingBytes),
          sink.mode == SinkMode::kCommitted ? tr("when its input is committed")
                                            : tr("immediately"),
-         tr("p50 %1, p99 %2")
-             .arg(formatMicros(snapshot.outputLatency.p50), formatP99(snapshot.outputLatency))});
+         snapshot.outputLatency.max == 0 && snapshot.outputLatency.p99 == 0
+             ? unknownText()
+             : tr("p50 %1, p99 %2")
+                   .arg(formatMicros(snapshot.outputLatency.p50),
+                        formatP99(snapshot.outputLatency))});
 }
 
-void StreamsView::showParts(const SourceSight& sight)
+void StreamsView::showParts(const ClusterSnapshot& snapshot)
 {
+    const SourceSight& sight = snapshot.source.sight;
     std::vector<QStringList> rows;
     for (const SourcePart& part : sight.parts)
         rows.push_back({plainText(part.name), amountOf(sight, part.position),
                         amountOf(sight, part.end - std::min(part.end, part.position)),
-                        engineText(part.state)});
+                        isReadingPaused(snapshot) && part.state == "at its end"
+                            ? tr("paused")
+                            : engineText(part.state)});
     partsTable_->setVisible(!rows.empty());
     partsTable_->setColumnWidth(0, width() * 23 / 100);
     parts_->setRows(std::move(rows));

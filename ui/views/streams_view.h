@@ -34,7 +34,7 @@ private:
     void refresh();
     void showSource(const ClusterSnapshot& snapshot);
     void showSink(const ClusterSnapshot& snapshot);
-    void showParts(const SourceSight& sight);
+    void showParts(const ClusterSnapshot& snapshot);
     void showRejects(const SourceSnapshot& source);
     void drawRate();
 

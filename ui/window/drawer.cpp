@@ -32,6 +32,7 @@ Drawer::Drawer(EngineBridge& bridge, AlertWatch& alerts, const Theme& theme, QWi
     tabs_ = new QTabBar(this);
     tabs_->setDrawBase(false);
     tabs_->setExpanding(false);
+    tabs_->setUsesScrollButtons(false);
     tabs_->setFont(theme.label());
     tabs_->setAccessibleName(tr("Alerts, tasks, audit, events"));
     tabs_->setToolTip(tr("Click to open or close the list"));
@@ -199,8 +200,10 @@ void Drawer::showCounts()
     };
     show(kAlerts, alerts == 0 ? tr("Alerts") : tr("\u25B2 Alerts %1").arg(alerts));
     show(kTasks, tasks == 0 ? tr("Tasks") : tr("Tasks %1").arg(tasks));
-    if (const bool hasTasks = tasks > 0 || isOpen(); tabs_->isTabVisible(kTasks) != hasTasks)
+    if (const bool hasTasks = tasks > 0 || isOpen(); tabs_->isTabVisible(kTasks) != hasTasks) {
         tabs_->setTabVisible(kTasks, hasTasks);
+        tabs_->updateGeometry();
+    }
     show(kAudit, tr("Audit"));
     show(kEvents, tr("Events"));
 }

@@ -103,7 +103,7 @@ std::vector<DrawerRow> alertRows(const std::vector<Alert>& active, WallMillis no
     constexpr WallMillis kBelongsWithinMs = 3000;
     std::vector<DrawerRow> rows;
     for (const Alert& alert : active) {
-        QString state = tr("since %1").arg(localClockText(alert.sinceMs));
+        QString state = tr("alert since %1").arg(localClockText(alert.sinceMs));
         if (alert.acknowledged) state += tr(", acknowledged");
         if (alert.silentUntilMs > nowMs)
             state += tr(", silenced until %1").arg(localClockText(alert.silentUntilMs).left(5));
@@ -148,7 +148,7 @@ std::vector<DrawerRow> taskRows(const ClusterSnapshot& snapshot, const CommandLe
     for (const PlanSnapshot& plan : snapshot.plans) {
         if (plan.left == 0) continue;
         rows.push_back(
-            rowOf(plan.wallMs, engineText(plan.reason),
+            rowOf(plan.wallMs, withClusterNames(snapshot, engineText(plan.reason)),
                   tr("%1 of %2 steps done").arg(plan.steps - plan.left).arg(plan.steps)));
     }
     for (const MoveSnapshot& move : snapshot.moves) {

@@ -55,6 +55,12 @@ SampleCaption sampleCaption(const SampleState& state, const ClusterSnapshot& now
                         "interval of %1 has already gone from %2 to %3. Quiet shards still wait up "
                         "to %4.")
                 .arg(shard, formatInterval(state.calmIntervalMs), interval, longest)};
+    const bool isMoving =
+        std::ranges::any_of(now.moves, [](const MoveSnapshot& move) { return !isOver(move.phase); })
+        || std::ranges::any_of(now.plans, [](const PlanSnapshot& plan) { return plan.left > 0; });
+    if (state.step == SampleStep::kBurst && isMoving)
+        return {QObject::tr("3 of 4: The shard is moving while the job runs"),
+                QObject::tr("The lag is %1.").arg(lag)};
     if (state.step == SampleStep::kBurst)
         return {
             QObject::tr("3 of 4: Drag %1 to another column").arg(shard),

@@ -62,6 +62,15 @@ const char* codeOfSourceProblem(const SourceSnapshot& source)
 // A row that a sink refuses for good ends the engine, or the worker.
 bool isFailureOfSink(const std::string& failure) { return failure.starts_with("sink "); }
 
+// The cause comes first, because a header has no room for the address.
+std::string sinkProblemText(const std::string& problem)
+{
+    const std::size_t cause = problem.find(": ");
+    if (!isFailureOfSink(problem) || cause == std::string::npos) return shown(problem);
+    return "the sink fails: " + shown(problem.substr(cause + 2)) + " ("
+           + shown(problem.substr(0, cause)) + ')';
+}
+
 // Calls `visit(machine name, usage)`.
 void forEachDisk(const ClusterSnapshot& status, const auto& visit)
 {
@@ -98,12 +107,14 @@ void addConnectorFaults(const ClusterSnapshot& status, Symptoms& all)
     const bool isStarved =
         status.sink.problemCode == ProblemCode::kSinkUnreachable && starvedMachine(status.time);
     if (!status.sink.problem.empty() && !status.sink.isSlow && !isStarved)
-        all.push_back(
-            {{finding::kSinkRefusing, kError, shown(status.sink.problem)}, kProblemLastsMs, true});
+        all.push_back({{finding::kSinkRefusing, kError, sinkProblemText(status.sink.problem)},
+                       kProblemLastsMs,
+                       true});
     const auto refused =
         std::ranges::find_if(status.partitions, isFailureOfSink, &PartitionSnapshot::problem);
     if (refused != status.partitions.end() && status.sink.problem.empty())
-        all.push_back({{finding::kSinkRefusing, kError, shown(refused->problem)}, 0, true});
+        all.push_back(
+            {{finding::kSinkRefusing, kError, sinkProblemText(refused->problem)}, 0, true});
 }
 
 void addMachineFaults(const ClusterSnapshot& status, Symptoms& all)

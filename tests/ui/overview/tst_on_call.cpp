@@ -202,11 +202,25 @@ private Q_SLOTS:
         int frames = 0;
         for (const QGraphicsItem* item : shown.window.boardView().board().items()) {
             if (const auto* card = dynamic_cast<const ShardCardItem*>(item))
-                QVERIFY(!card->spokenText().contains(u"slow recovery"));
+                QVERIFY(!card->spokenText().contains(u"recovery at risk"));
             if (const auto* frame = dynamic_cast<const PartitionFrameItem*>(item))
-                frames += frame->spokenText().contains(u"slow recovery") ? 1 : 0;
+                frames += frame->spokenText().contains(u"recovery at risk") ? 1 : 0;
         }
         QCOMPARE(frames, 1);
+    }
+
+    void streams_ofABlockedJob_doesNotClaimProgress()
+    {
+        const OnCall shown(u"streams"_s, [](ClusterSnapshot& now) {
+            now.flow = {.measured = true, .sourceBlocked = kOneNode};
+            now.outputLatency = {};
+            now.sink.uri = "csv:out.csv";
+            now.diagnosis.summary = "Stalled";
+            now.diagnosis.findings = {{"slow-sink", EventSeverity::kWarning, "the sink is slow"}};
+        });
+        QVERIFY(showsText(shown.window, u"paused while the job catches up"_s));
+        for (const QString& claim : {u"being read"_s, u"accepting rows"_s, u"p50 0"_s})
+            QVERIFY2(!showsText(shown.window, claim), qPrintable(claim));
     }
 
     void smallWindow_keepsTheReasonForItsState()
