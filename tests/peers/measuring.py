@@ -1,6 +1,7 @@
 """What the comparisons with other engines share: timed processes, a warm Flink, and the report."""
 import argparse
 import collections
+import json
 import os
 import pathlib
 import statistics
@@ -70,6 +71,28 @@ def java_command(jars, main_class, *options):
     return ["setpriv", "--pdeathsig", "KILL", "java", *options, "-XX:+UseParallelGC",
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-Djava.net.preferIPv4Stack=true",
             "-cp", jvm.class_path(jars, main_class), main_class]
+
+
+class LocalCluster:
+    """Three machines with default settings, until `cleanups` ends."""
+
+    def __init__(self, cleanups, program, sql):
+        self.program, self.folder = program, work_folder(cleanups)
+        (self.folder / "job.sql").write_text(sql)
+        (self.folder / "job.toml").write_text('[run]\nsql = "job.sql"\n')
+        cleanups.callback(subprocess.run, [program, "cluster", "down", "--data", "c"],
+                          cwd=self.folder, capture_output=True)
+        self.call("cluster", "up", "--config", "job.toml", "--data", "c")
+
+    def call(self, *words):
+        return output_of(self.program, *words, cwd=self.folder)
+
+    def status(self):
+        endpoint = f"ipc://{self.folder}/c/m0/ctl.sock"
+        return json.loads(self.call("ctl", "--connect", endpoint, "status", "--json"))
+
+    def pids(self, machine=""):
+        return list(map(int, output_of("pgrep", "-f", f"{self.folder}/c/{machine}").split()))
 
 
 class Flink:

@@ -16,7 +16,7 @@ import urllib.request
 
 from cpu_group import cpu_seconds
 from kafka_cluster import KafkaCluster
-from measuring import java_command, output_of, print_row, work_folder
+from measuring import LocalCluster, java_command, output_of, print_row, work_folder
 from program import reserve_port
 from recovery_trials import JOB, PROBES, Orders
 
@@ -98,28 +98,13 @@ class KafkaAsNats:
         return (types.SimpleNamespace(subject="probes", value=line) for line in self.pipe.stdout)
 
 
-class Foreshard:
+class Foreshard(LocalCluster):
     def __init__(self, cleanups, arguments, brokers):
-        self.program, self.folder = arguments.program, work_folder(cleanups)
-        self.title, self.checkpoints = "Foreshard", self.folder / "c/checkpoints"
         kafka = f"connector = 'kafka', brokers = '{brokers}'"
-        (self.folder / "job.sql").write_text(
-            f"CREATE TABLE {ORDERS} WITH ({kafka}, topic = 'orders');\n"
-            f"CREATE TABLE probes WITH ({kafka}, topic = 'probes');\n{QUERIES}\n")
-        (self.folder / "job.toml").write_text('[run]\nsql = "job.sql"\n')
-        cleanups.callback(subprocess.run, [self.program, "cluster", "down", "--data", "c"],
-                          cwd=self.folder, capture_output=True)
-        self.call("cluster", "up", "--config", "job.toml", "--data", "c")
-
-    def call(self, *words):
-        return output_of(self.program, *words, cwd=self.folder)
-
-    def status(self):
-        endpoint = f"ipc://{self.folder}/c/m0/ctl.sock"
-        return json.loads(self.call("ctl", "--connect", endpoint, "status", "--json"))
-
-    def pids(self, machine=""):
-        return list(map(int, output_of("pgrep", "-f", f"{self.folder}/c/{machine}").split()))
+        super().__init__(cleanups, arguments.program,
+                         f"CREATE TABLE {ORDERS} WITH ({kafka}, topic = 'orders');\n"
+                         f"CREATE TABLE probes WITH ({kafka}, topic = 'probes');\n{QUERIES}\n")
+        self.title, self.checkpoints = "Foreshard", self.folder / "c/checkpoints"
 
     def checkpointing(self):
         intervals = [shard["interval_ms"] / 1000 for shard in self.status()["shards"]]

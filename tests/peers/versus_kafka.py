@@ -1,17 +1,21 @@
-"""Kafka to Kafka in Foreshard and in Flink, exactly once on both sides, on one real broker."""
+"""Kafka to Kafka in one Foreshard process, in a cluster of three machines and in Flink, exactly
+once everywhere, on one real broker."""
 import contextlib
 import shutil
 import statistics
 import subprocess
 import sys
+import time
 import uuid
 
-from measuring import (Flink, cost_of, java_command, median_cost, output_of, parse_arguments,
-                       print_row, work_folder)
+from cpu_group import cpu_seconds
 from kafka_cluster import KafkaCluster
+from measuring import (Cost, Flink, LocalCluster, cost_of, java_command, median_cost, output_of,
+                       parse_arguments, print_row, work_folder)
 
 PARTITIONS = 4
 RATE = 20_000
+CUSTOMERS = 1000  # as in KafkaLoad.java
 WINDOW_MS = 1000
 DELAY_MS = 100
 SHARED_COLUMNS = "id BIGINT, sent BIGINT, ts TIMESTAMP(3)"
@@ -71,23 +75,39 @@ class Bench:
     def inputs(self, job):
         return self.topic(), self.topic() if job == "join" else "-"
 
+    def cluster_cost(self, job, inputs, output):
+        """From the start until the sink has committed the outputs of all records."""
+        with contextlib.ExitStack() as cleanups:
+            begin = time.monotonic()
+            cluster = LocalCluster(cleanups, self.arguments.program, self.sql(job, inputs, output))
+            while ((status := cluster.status())["records_applied"] < self.arguments.records
+                   or status["diagnosis"]["lag_ms"] or status["sink"]["pending_bytes"]):
+                if time.monotonic() > begin + 600:
+                    sys.exit(f"{job}: the cluster has not caught up in 10 minutes")
+                time.sleep(0.5)
+            return Cost(time.monotonic() - begin, sum(map(cpu_seconds, cluster.pids())))
+
+    def check_counts(self, job, outputs):
+        alone, cluster, peer = (int(self.load("count", topic)[0]) for topic in outputs)
+        # A cluster's input does not end, so its last two windows stay open.
+        still_open = 2 * CUSTOMERS * (job == "window")
+        if alone != peer or not peer - still_open <= cluster <= peer:
+            sys.exit(f"{job}: one process wrote {alone} rows, the cluster {cluster}, Flink {peer}")
+
     def backlog(self, job):
         inputs, records = self.inputs(job), self.arguments.records
         self.load("fill", *inputs, records // (2 if job == "join" else 1))
         self.flink.run(self.flink_sql(job, inputs, self.topic(), True))  # warms the JVM up
-        ours, theirs = [], []
+        rounds = []
         for _ in range(self.arguments.rounds):
-            outputs = self.topic(), self.topic()
-            ours.append(cost_of(*self.command(job, inputs, outputs[0]), "--until-end"))
-            theirs.append(self.flink.run(self.flink_sql(job, inputs, outputs[1], True)))
-            counts = [self.load("count", topic)[0] for topic in outputs]
-            if counts[0] != counts[1]:
-                sys.exit(f"{job}: Foreshard wrote {counts[0]} rows, and Flink {counts[1]}")
-        own, peer = median_cost(ours), median_cost(theirs)
-        print_row(job, "records per CPU second", round(records / own.cpu),
-                  round(records / peer.cpu), peer.cpu / own.cpu)
-        print_row(job, "records per second", round(records / own.seconds),
-                  round(records / peer.seconds), peer.seconds / own.seconds)
+            outputs = self.topic(), self.topic(), self.topic()
+            rounds.append((cost_of(*self.command(job, inputs, outputs[0]), "--until-end"),
+                           self.cluster_cost(job, inputs, outputs[1]),
+                           self.flink.run(self.flink_sql(job, inputs, outputs[2], True))))
+            self.check_counts(job, outputs)
+        costs = [median_cost(engine) for engine in zip(*rounds)]
+        print_figures(job, "records per CPU second", [records / cost.cpu for cost in costs])
+        print_figures(job, "records per second", [records / cost.seconds for cost in costs])
 
     def percentiles(self, job, inputs, output):
         seconds, is_window = self.arguments.seconds, job == "window"
@@ -97,23 +117,36 @@ class Bench:
             sys.exit(f"{job}: only {rows} rows arrived in time: use an idle machine")
         return milliseconds
 
+    def start_process(self, cleanups, job, inputs, output):
+        engine = subprocess.Popen(self.command(job, inputs, output), stdout=subprocess.DEVNULL,
+                                  stderr=subprocess.DEVNULL)
+        cleanups.callback(cleanups.enter_context(engine).terminate)
+
+    def start_cluster(self, cleanups, job, inputs, output):
+        LocalCluster(cleanups, self.arguments.program, self.sql(job, inputs, output))
+
+    def start_flink(self, cleanups, job, inputs, output):
+        self.flink.start(self.flink_sql(job, inputs, output, False))
+        cleanups.callback(self.flink.cancel)
+
+    def latency(self, job, start):
+        inputs, output = self.inputs(job), self.topic()
+        with contextlib.ExitStack() as cleanups:
+            start(cleanups, job, inputs, output)
+            return self.percentiles(job, inputs, output)
+
     def live(self, job):
-        ours, theirs = [], []
-        for _ in range(self.arguments.rounds):
-            inputs, output = self.inputs(job), self.topic()
-            with subprocess.Popen(self.command(job, inputs, output), stdout=subprocess.DEVNULL,
-                                  stderr=subprocess.DEVNULL) as engine:
-                try:
-                    ours.append(self.percentiles(job, inputs, output))
-                finally:
-                    engine.terminate()
-            inputs, output = self.inputs(job), self.topic()
-            self.flink.start(self.flink_sql(job, inputs, output, False))
-            theirs.append(self.percentiles(job, inputs, output))
-            self.flink.cancel()
-        for name, own, peer in zip(("p50, ms", "p99, ms"), zip(*ours), zip(*theirs)):
-            own, peer = statistics.median(own), statistics.median(peer)
-            print_row(job, name, round(own), round(peer), own / peer)
+        starts = self.start_process, self.start_cluster, self.start_flink
+        rounds = [[self.latency(job, start) for start in starts]
+                  for _ in range(self.arguments.rounds)]
+        for i, name in enumerate(("p50, ms", "p99, ms")):
+            print_figures(job, name, [statistics.median(one[i] for one in engine)
+                                      for engine in zip(*rounds)])
+
+
+def print_figures(job, name, figures):
+    alone, cluster, peer = figures
+    print_row(job, name, *map(round, figures), alone / peer, cluster / peer)
 
 
 def add_arguments(parser):
@@ -125,7 +158,8 @@ def main():
     arguments = parse_arguments(__doc__, JOBS, add_arguments)
     with contextlib.ExitStack() as cleanups:
         bench = Bench(cleanups, arguments)
-        print_row("Job", "Measurement", "Foreshard", "Flink", "Ratio")
+        print_row("Job", "Measurement", "One process", "Cluster", "Flink", "One process / Flink",
+                  "Cluster / Flink")
         for job in arguments.only:
             bench.backlog(job)
             bench.live(job)
