@@ -4,7 +4,7 @@ add_executable(foreshard main.cpp backtest_command.cpp backup_command.cpp bench_
     manual_commands.cpp member_command.cpp moment.cpp past_moment.cpp pg_listen.cpp pg_slots_command.cpp predict_commands.cpp predictor_watch.cpp
     produce_command.cpp progress_line.cpp rehearse_command.cpp reject_commands.cpp reply_output.cpp reprocess.cpp retry.cpp run_command.cpp run_progress.cpp
     invite_command.cpp run_edit.cpp run_settings.cpp serve_command.cpp silence_advice.cpp simulate_command.cpp sink_command.cpp source_verdict.cpp terminal.cpp usage_advice.cpp why_command.cpp)
-target_link_libraries(foreshard PRIVATE fs_common fs_app_allocator fs_app_backtest fs_server_backup fs_server_generation fs_server_host fs_app_bench fs_app_bench_capacity fs_app_bench_nexmark fs_app_manual
+target_link_libraries(foreshard PRIVATE PkgConfig::ZSTD fs_common fs_app_allocator fs_app_backtest fs_server_backup fs_server_generation fs_server_host fs_app_bench fs_app_bench_capacity fs_app_bench_nexmark fs_app_manual
     fs_server_local_cluster fs_server_machine fs_server_partition fs_server_monitor fs_app_settings fs_engine_postgres_source fs_engine_repository fs_engine_simulation CLI11::CLI11 nlohmann_json::nlohmann_json)
 fs_embed_text(foreshard kManualText ${CMAKE_CURRENT_SOURCE_DIR}/manual.txt)
 # The work is done in other folders, and the optimiser takes long over the templates of CLI11.

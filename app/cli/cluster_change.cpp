@@ -87,7 +87,10 @@ Status checkFewRejects(const SourceSnapshot& source)
 Result<SinkSettings> jobOfSettings(const Result<Bytes>& settings, const Roster& roster)
 {
     if (!settings.ok()) return settings.error();
-    FS_TRY(const RunWords words, runWordsOf(*settings));
+    FS_TRY(RunWords words, runWordsOf(*settings));
+    if (const Result<RunWords> running = runWordsOf(roster.settings);
+        running.ok() && words.storedPlan.empty())
+        words.editedPlan = running->storedPlan;
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, roster));
     return sinkSettingsOf(job);
 }

@@ -10,6 +10,9 @@
 #include "engine/job/directory/unused_directory.h"
 #include "engine/query/pipeline/table/sql_words.h"
 #include "engine/query/pipeline/table/stored_plan.h"
+#include "engine/common/model/control_entry.h"
+
+#include <zstd.h>
 
 #include <algorithm>
 #include <array>
@@ -23,6 +26,26 @@ namespace {
 constexpr std::array<std::string_view, 6> kOfOneProcess = {"data",       "nodes",       "members",
                                                            "members-at", "checkpoints", "scenario"};
 constexpr std::string_view kPlanLine = "\n#stored-plan=";
+
+Bytes compressedPlan(const std::string& plan)
+{
+    constexpr int kLevel = 12;
+    Bytes frame(ZSTD_compressBound(plan.size()), '\0');
+    const std::size_t size =
+        ZSTD_compress(frame.data(), frame.size(), plan.data(), plan.size(), kLevel);
+    return ZSTD_isError(size) != 0 ? plan : frame.substr(0, size);
+}
+
+// A damaged plan is returned as it is, for decodePlan() to report.
+std::string planOfText(BytesView hex)
+{
+    constexpr std::uint64_t kPlanBytesMax = 64U << 20U;
+    Bytes stored = fromHex(hex);
+    const std::uint64_t size = ZSTD_getFrameContentSize(stored.data(), stored.size());
+    if (size > kPlanBytesMax) return stored;  // also if it is no zstd frame
+    std::string plan(size, '\0');
+    return ZSTD_decompress(plan.data(), size, stored.data(), stored.size()) == size ? plan : stored;
+}
 
 }  // namespace
 
@@ -56,7 +79,7 @@ Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unu
     words->currentRules = settings.ends_with(kCurrentRulesLine);
     if (const std::size_t at = settings.rfind(kPlanLine); at != Bytes::npos) {
         const BytesView rest = BytesView(settings).substr(at + kPlanLine.size());
-        words->storedPlan = fromHex(rest.substr(0, rest.find('\n')));
+        words->storedPlan = planOfText(rest.substr(0, rest.find('\n')));
     }
     return words;
 }
@@ -157,7 +180,11 @@ Bytes withoutStoredPlan(Bytes settings)
 void addStoredPlan(Bytes& settings, const std::string& plan)
 {
     settings = withoutStoredPlan(std::move(settings));
-    settings.insert(settings.rfind(kCurrentRulesLine), Bytes(kPlanLine) + toHex(plan) + '\n');
+    // Earlier releases read only the plain form, and refused a job for which that is too long.
+    const bool fits =
+        settings.size() + kPlanLine.size() + 2 * plan.size() < BlobWritten::kValueBytesMax;
+    const std::string text = toHex(fits ? plan : compressedPlan(plan));
+    settings.insert(settings.rfind(kCurrentRulesLine), Bytes(kPlanLine) + text + '\n');
 }
 
 }  // namespace foreshard

@@ -106,6 +106,15 @@ constexpr std::array kAlarmQueries = {
     ("SELECT a.k AS alarm FROM a LEFT JOIN (SELECT k, count(*) AS n FROM (SELECT k, g FROM a "
      "GROUP BY k, g) s GROUP BY k) c ON c.k = a.k WHERE c.n IS NULL AND a.k IS NOT NULL")};
 
+// The planner merges their equal joins and subqueries, or reorders their joins.
+constexpr std::array kOptimizedQueries = {
+    ("SELECT g, count(*) AS many FROM (SELECT b.g FROM b JOIN counts c ON c.k = b.k WHERE b.v < 30 "
+     "UNION ALL SELECT c.n FROM b JOIN counts c ON b.k = c.k WHERE b.v > 60) s GROUP BY g"),
+    ("SELECT x.n, count(*) AS many FROM (SELECT g, count(*) AS n FROM a GROUP BY g) x JOIN (SELECT "
+     "g AS h, count(*) AS m FROM a GROUP BY g) y ON x.n > y.m GROUP BY x.n"),
+    ("SELECT b.g, count(*) AS many FROM a JOIN b ON a.v = b.v JOIN counts c ON c.k = b.k WHERE c.n "
+     "% 2 = 0 AND b.g = 1 GROUP BY b.g")};
+
 // By their line. Rejected lines are missing.
 using DrawnRows = std::map<Bytes, DrawnRow, std::less<>>;
 
@@ -277,8 +286,11 @@ std::string drawView(SplitMix64& random, bool windows)
 {
     std::string query = windows ? kWindowQueries.at(random.below(kWindowQueries.size()))
                                 : kOnTimeQueries.at(random.below(kOnTimeQueries.size()));
-    if (SplitMix64 other(SplitMix64(random).next()); !windows && other.chance(200))
+    SplitMix64 other(SplitMix64(random).next());
+    if (!windows && other.chance(200))
         query = kAlarmQueries.at(other.below(kAlarmQueries.size()));
+    else if (!windows && other.chance(120))
+        query = kOptimizedQueries.at(other.below(kOptimizedQueries.size()));
     return withIntervals("CREATE MATERIALIZED VIEW one AS " + query + ";", random);
 }
 

@@ -11,7 +11,7 @@ namespace foreshard {
 
 // The newest format of stored data, which this program writes.
 inline constexpr std::uint32_t kDataFormat = 5;
-inline constexpr std::size_t kSinksMax = 8;  // of one data directory
+inline constexpr std::size_t kSinksMax = 64;  // of one data directory
 
 class DataDirectory {
 public:

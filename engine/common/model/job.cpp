@@ -402,7 +402,7 @@ std::uint32_t stageCountOf(const StreamSchema& schema)
 {
     if (schema.operators.size() != 1 || !schema.operators[0].text.starts_with(kPipelinePrefix))
         return 0;
-    return static_cast<std::uint8_t>(numberAfter(schema.operators[0].text, kPipelinePrefix));
+    return static_cast<std::uint16_t>(numberAfter(schema.operators[0].text, kPipelinePrefix));
 }
 
 std::int64_t Job::reachMs() const
@@ -443,7 +443,8 @@ Result<Job> jobOf(const StreamSchema& schema)
     if (schema.operators.size() > Job::kOperatorsMax || schema.sources.size() > Job::kSourcesMax)
         return Error{
             Errc::kInvalid,
-            "a job supports up to 16 operators and 16 sources: run the others with another --data"};
+            "a job supports up to 16 operators and 256 sources: run the others with another "
+            "--data"};
     Job job;
     FS_TRY_STATUS(addSources(job, schema));
     if (stageCountOf(schema) > 0) return withPipeline(std::move(job), schema);

@@ -102,7 +102,7 @@ struct OperatorPlan {
 
 struct Job {
     static constexpr std::size_t kOperatorsMax = 16;
-    static constexpr std::size_t kSourcesMax = 16;
+    static constexpr std::size_t kSourcesMax = 256;
     static constexpr std::int64_t kOverlapMax = 10'000;  // sliding windows that a record is in
     static constexpr std::size_t kTopMax = 100'000;
 

@@ -8,8 +8,8 @@ namespace foreshard {
 
 bool TimeRules::areCombined(std::size_t one, std::size_t other) const
 {
-    return std::ranges::any_of(
-        groups, [=](SourceSet group) { return hasSource(group, one) && hasSource(group, other); });
+    return std::ranges::any_of(groups,
+                               [=](const SourceSet& group) { return group[one] && group[other]; });
 }
 
 std::int64_t TimeRules::idleOf(std::size_t source) const

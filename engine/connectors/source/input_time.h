@@ -3,19 +3,19 @@
 // a file of one source. docs/reference/operators/event_time.md states the rules. Pure.
 #include "engine/common/model/event_time.h"
 
+#include <bitset>
 #include <vector>
 
 namespace foreshard {
 
-using SourceSet = std::uint32_t;  // one bit for each source
-constexpr bool hasSource(SourceSet set, std::size_t source) { return (set >> source & 1U) != 0; }
+using SourceSet = std::bitset<UINT8_MAX + 1>;  // by RecordView::source
 
 struct TimeRules {
     static constexpr std::int64_t kDefaultHoldMs = 10'000;
 
-    std::vector<std::int64_t> idleMs = {};         // by source; 0 or missing: not set
-    std::vector<SourceSet> groups = {UINT32_MAX};  // the sources that feed each result
-    bool keepOpen = false;                         // a source that ends may continue in a later run
+    std::vector<std::int64_t> idleMs = {};           // by source; 0 or missing: not set
+    std::vector<SourceSet> groups = {~SourceSet()};  // the sources that feed each result
+    bool keepOpen = false;  // a source that ends may continue in a later run
     // Rows keep their table's stream time, and the edge applies Source::Batch::limitsMs.
     bool limitsByStage = false;
 

@@ -119,7 +119,7 @@ void TableClocks::take(std::span<const InputTime> times, const BlockTimes& block
 void TableClocks::advance(WallMillis wallMs, std::int64_t sendersMs)
 {
     if (clusterTimes_) followPartitions(sendersMs);
-    for (const SourceSet group : rules_.groups)
+    for (const SourceSet& group : rules_.groups)
         advanceGroup(group, wallMs);
 }
 
@@ -142,7 +142,7 @@ void TableClocks::followPartitions(std::int64_t sendersMs)
     }
 }
 
-void TableClocks::advanceGroup(SourceSet group, WallMillis wallMs)
+void TableClocks::advanceGroup(const SourceSet& group, WallMillis wallMs)
 {
     std::int64_t ms = kNeverMs;
     std::int64_t newestMs = kNoTime;
@@ -150,7 +150,7 @@ void TableClocks::advanceGroup(SourceSet group, WallMillis wallMs)
     std::int64_t idleMs = 0;
     for (std::size_t i = 0; i < tables_.size(); ++i) {
         const Table& table = tables_[i];
-        if (!table.timed || table.standsApart || !hasSource(group, i)) continue;
+        if (!table.timed || table.standsApart || !group[i]) continue;
         if (!table.isIdle()) ms = std::min(ms, streamMs_[i]);
         raiseTime(newestMs, table.latestMs);
         raiseTime(idleMs, table.idleMs);
@@ -161,7 +161,7 @@ void TableClocks::advanceGroup(SourceSet group, WallMillis wallMs)
         ms = std::min(std::max(newestMs + quietMs, wallMs - idleMs), newestMs + reachMs_);
     }
     for (std::size_t i = 0; i < tables_.size(); ++i)
-        if (hasSource(group, i) && (!tables_[i].standsApart || tables_[i].input.ended))
+        if (group[i] && (!tables_[i].standsApart || tables_[i].input.ended))
             raiseTime(streamMs_[i], ms);
 }
 

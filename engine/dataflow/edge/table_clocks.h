@@ -63,7 +63,7 @@ private:
 
     void resumeTables(const SourcePosition& position);
     void followPartitions(std::int64_t sendersMs);
-    void advanceGroup(SourceSet group, WallMillis wallMs);
+    void advanceGroup(const SourceSet& group, WallMillis wallMs);
 
     TimeRules rules_;
     std::vector<Table> tables_;

@@ -101,6 +101,16 @@ std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data
     return messages;
 }
 
+std::uint64_t bytesOfFiles(const std::string& path)
+{
+    const Result<std::vector<FileFacts>> files = filesOfPattern(*makePosixFileTree(), path);
+    if (!files.ok()) return 0;
+    std::uint64_t bytes = 0;
+    for (const FileFacts& file : *files)
+        bytes += file.size;
+    return bytes;
+}
+
 Result<std::vector<sql::TextPiece>> piecesOfFiles(const std::string& path,
                                                   const std::string& encoding, std::size_t bytes,
                                                   bool onlyStarts)

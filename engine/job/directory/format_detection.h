@@ -18,6 +18,9 @@ bool startsNewJob(Disk& disk, const std::string& data);
 std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data,
                                              StreamSchema& schema);
 
+// The stored size of the files that `path` matches. 0 if they cannot be listed.
+std::uint64_t bytesOfFiles(const std::string& path);
+
 // All text of the files that `path` matches, decoded, if that is at most `bytes`. Otherwise about
 // that much, in pieces that are spread over them. `onlyStarts`: a record may span lines.
 Result<std::vector<sql::TextPiece>> piecesOfFiles(const std::string& path,

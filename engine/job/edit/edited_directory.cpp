@@ -53,11 +53,11 @@ RoundProgress editedRounds(const JobEdit& edit, RoundProgress rounds)
     for (OutputRound& boundary : rounds.boundaries)
         boundary.stage = edit.numberOfStage(boundary.stage).value_or(0);
     std::erase_if(rounds.boundaries, [](const OutputRound& one) { return one.stage == 0; });
-    const SourceSet unloaded = std::exchange(rounds.loadingTables, 0);
+    const SourceSet unloaded = std::exchange(rounds.loadingTables, {});
     for (std::size_t i = 0; i < edit.tables.size(); ++i)
-        if ((!edit.tables[i] || hasSource(unloaded, *edit.tables[i])) && edit.mustLoadFirst(i)
+        if ((!edit.tables[i] || unloaded[*edit.tables[i]]) && edit.mustLoadFirst(i)
             && !sourceText(edit.schema, i).starts_with(kDatabaseLogPrefix))
-            rounds.awaitTables(1U << i);
+            rounds.awaitTables(SourceSet().set(i));
     return rounds;
 }
 

@@ -21,6 +21,7 @@ namespace {
 
 // Stage 0 needs only one of its slots, and the rest suffices for the highest number of stages.
 constexpr std::uint32_t kAddedStageSlots = 1024;
+constexpr std::uint32_t kAddedStageSlotsMin = 32;
 
 // Nothing: the source is not a broker.
 Result<std::optional<MessageRows>> messageRowsOf(const StreamSchema& schema, std::size_t source)
@@ -97,26 +98,44 @@ bool matchStages(JobEdit& edit, const sql::PlanEdit& whole)
     return true;
 }
 
-Result<std::vector<SlotRange>> chooseSlots(const JobEdit& edit)
+// Gives `size` slots to each stage that has none.
+bool addSlots(std::vector<SlotRange>& slots, std::uint32_t size)
 {
-    std::vector<SlotRange> slots(edit.stages.size());
-    for (std::size_t i = 0; i < slots.size(); ++i)
-        if (const auto old = edit.stages[i].kept)
-            slots[i] = sql::slotsOfPlanStage(edit.storedPlan, *old + 1);
     const std::uint32_t ofRecords = slotOfHash(keyHash({}));
-    SlotRange next{0, kAddedStageSlots};
+    SlotRange next{0, size};
     const auto overlaps = [&next](SlotRange one) {
         return one.first < next.last && next.first < one.last;
     };
-    for (std::size_t i = 0; i < slots.size(); ++i) {
-        if (edit.stages[i].kept) continue;
+    for (SlotRange& own : slots) {
+        if (own.first < own.last) continue;
         while (overlaps({ofRecords, ofRecords + 1}) || std::ranges::any_of(slots, overlaps))
-            next = {next.last, next.last + kAddedStageSlots};
-        if (next.last > kSlotCount)
-            return Error{Errc::kCorrupt, "the stored plan leaves no slots for another stage"};
-        slots[i] = next;
+            next = {next.last, next.last + size};
+        if (next.last > kSlotCount) return false;
+        own = next;
     }
-    return slots;
+    return true;
+}
+
+Result<std::vector<SlotRange>> chooseSlots(const JobEdit& edit)
+{
+    std::vector<SlotRange> kept(edit.stages.size());
+    std::uint32_t free = kSlotCount;
+    std::uint32_t added = 0;
+    for (std::size_t i = 0; i < kept.size(); ++i) {
+        const auto old = edit.stages[i].kept;
+        if (old) kept[i] = sql::slotsOfPlanStage(edit.storedPlan, *old + 1);
+        free -= kept[i].last - kept[i].first;
+        added += old ? 0U : 1U;
+    }
+    // Later edits can add as many stages as a job may have.
+    const auto reserved =
+        static_cast<std::uint32_t>(sql::Plan::kStagesMax + 2 - kept.size()) * kAddedStageSlotsMin;
+    for (std::uint32_t size = kAddedStageSlots; size >= kAddedStageSlotsMin; size /= 2) {
+        if (size > kAddedStageSlotsMin && added * size + reserved > free) continue;
+        if (std::vector<SlotRange> slots = kept; addSlots(slots, size)) return slots;
+    }
+    return Error{Errc::kUnsupported, "the stored plan leaves no slots for another stage"}
+        .withAdvice("run the job with --reprocess");
 }
 
 std::string describeOutput(const sql::OutputEdit& output, const sql::Plan& stored,
@@ -219,11 +238,10 @@ bool JobEdit::readsStoredRowsOf(std::size_t table) const
 
 bool JobEdit::mustLoadFirst(std::size_t table) const
 {
-    const std::vector<std::uint32_t> read = tablesOfStages(plan);
-    const std::uint32_t own = 1U << table;
+    const std::vector<SourceSet> read = tablesOfStages(plan);
     for (std::size_t i = 0; i < read.size(); ++i)
-        if (plan.stages[i].output && plan.stages[i].retracts && (read[i] & own) != 0
-            && read[i] != own)
+        if (plan.stages[i].output && plan.stages[i].retracts && read[i][table]
+            && read[i].count() > 1)
             return true;
     return false;
 }

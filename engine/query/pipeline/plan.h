@@ -174,6 +174,7 @@ struct SourceTable {
     std::optional<Scalar> time = {};
     ColumnList metadata = {};  // fields of the message or of the event, and not of the row
     bool isInferred = false;   // a value that its column's type would change is rejected
+    std::uint64_t bytes = 0;   // the size by which joins were ordered; 0: none
 };
 
 enum class Clock : std::uint8_t {
@@ -219,6 +220,7 @@ struct Stage {
     std::int64_t ttlMs = 0;
     // The stage has the state and the outputs per frame of plan version 7; see FORMAT.md.
     bool isRevised = false;
+    std::string reason = {};  // why the stage differs from the written query; empty: it does not
 };
 
 struct Output {
@@ -243,7 +245,7 @@ enum class SqlDialect : std::uint8_t {
 };
 
 struct Plan {
-    static constexpr std::size_t kStagesMax = 32;
+    static constexpr std::size_t kStagesMax = 512;
     std::string text;  // the SQL
     std::vector<SourceTable> sources;
     std::vector<Stage> stages;  // each after those that feed it

@@ -328,7 +328,7 @@ const char* problemOfStage(const Plan& plan, std::size_t index)
 std::string problemOfPlan(const Plan& plan)
 {
     if (plan.stages.empty() || plan.stages.size() > Plan::kStagesMax)
-        return "it must have 1 to 32 stages";
+        return "it must have 1 to " + std::to_string(Plan::kStagesMax) + " stages";
     if (!isBoundedMs(plan.reachMs)) return "the span of its windows is out of range";
     for (const SourceTable& table : plan.sources) {
         const CheckedRow row = declaredRow(table);

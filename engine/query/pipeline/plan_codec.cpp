@@ -11,7 +11,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 9;
+constexpr std::int64_t kPlanVersion = 10;
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -306,11 +306,12 @@ void transfer(PlanStream& stream, ChangeRules& value)
 void transfer(PlanStream& stream, SourceTable& value)
 {
     auto& [name, options, columns, required, primaryKey, time, envelope, rules, connect,
-           computedTime, metadata, isInferred] = value;
+           computedTime, metadata, isInferred, bytes] = value;
     transferAll(stream, name, options, columns, required, primaryKey, time, envelope);
     if (stream.version >= 4) transferAll(stream, rules, connect);
     transferSince6(stream, computedTime || !metadata.empty() || isInferred, computedTime, metadata,
                    isInferred);
+    if (stream.version >= 10) transfer(stream, bytes);
 }
 
 void transfer(PlanStream& stream, StageInput& value)
@@ -325,12 +326,13 @@ void transfer(PlanStream& stream, StageInput& value)
 void transfer(PlanStream& stream, Stage& value)
 {
     auto& [name, summary, inputs, operation, emitted, steps, columns, retracts, output, shuffle,
-           ttl, isRevised] = value;
+           ttl, isRevised, reason] = value;
     transferAll(stream, name, summary, inputs, operation, emitted, steps, columns, retracts,
                 output);
     if (stream.version >= 2) transfer(stream, shuffle);
     transferSince6(stream, ttl != 0, ttl);
     if (stream.version >= 7) transfer(stream, isRevised);
+    if (stream.version >= 10) transfer(stream, reason);
 }
 
 void transfer(PlanStream& stream, Output& value)
@@ -400,6 +402,11 @@ bool keepsEmptyGroups(const Plan& plan)
     });
 }
 
+bool isOptimized(const Plan& plan)
+{
+    return std::ranges::any_of(plan.stages, [](const Stage& one) { return !one.reason.empty(); });
+}
+
 bool ordersViews(const Plan& plan)
 {
     return std::ranges::any_of(plan.outputs, [](const Output& one) { return !one.order.empty(); });
@@ -414,6 +421,7 @@ std::string encodePlan(const Plan& plan)
         transfer(stream, copy);
         return stream;
     };
+    if (isOptimized(plan)) return encode(10).written;
     PlanStream newest = encode(9);
     if (newest.needsVersion9) return std::move(newest.written);
     if (std::ranges::any_of(plan.outputs, &Output::isConsistent)) return encode(8).written;

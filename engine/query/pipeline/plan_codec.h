@@ -20,6 +20,8 @@ std::optional<DataType> decodeType(std::string_view text);
 
 // What plans before version 5 do not do.
 bool keepsEmptyGroups(const Plan& plan);
+// Some stage differs from the written query.
+bool isOptimized(const Plan& plan);
 bool ordersViews(const Plan& plan);
 
 }  // namespace foreshard::sql

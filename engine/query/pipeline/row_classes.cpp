@@ -16,7 +16,7 @@ constexpr std::size_t kShortTextBytes = 24;
 RecordClass RowClass::id() const
 {
     const std::array type = {static_cast<char>(stage), static_cast<char>(input),
-                             static_cast<char>(retracts)};
+                             static_cast<char>((stage >> 8U) * 2 + (retracts ? 1 : 0))};
     // Doubled, because the size classes of records begin at 64 bytes.
     return recordClassOf({type.data(), type.size()}, 2 * textBytes);
 }
@@ -63,7 +63,7 @@ std::vector<RowClass> classifyRows(std::uint32_t stage, std::size_t input, const
         const std::size_t weight = std::min(stride, count - first);
         const std::size_t place = first + random.below(weight);
         const std::size_t row = rows ? (*rows)[place] : place;
-        RowClass sample{static_cast<std::uint8_t>(stage), static_cast<std::uint8_t>(input),
+        RowClass sample{static_cast<std::uint16_t>(stage), static_cast<std::uint8_t>(input),
                         batch.retracts[row] != 0};
         for (const Column& column : batch.columns)
             sample.textBytes += column.type.isText() ? column.texts[row].size() : 0;

@@ -7,7 +7,7 @@
 namespace foreshard::sql {
 
 struct RowClass {
-    std::uint8_t stage = 0;  // from 1
+    std::uint16_t stage = 0;  // from 1
     std::uint8_t input = 0;
     bool retracts = false;
     std::size_t textBytes = 0;  // of one such row

@@ -14,5 +14,7 @@ fs_add_module(engine_sql
         postgres_casts.cpp postgres_times.cpp
         bind_nested.cpp nested_types.cpp postgres_arrays.cpp
         foreign_calls.cpp foreign_comparisons.cpp place_functions.cpp
+        flat_rows.cpp join_costs.cpp join_tree.cpp optimize.cpp row_estimates.cpp share_joins.cpp
+        share_subplans.cpp
     DEPENDS fs_engine_pipeline_operators
     PRIVATE_DEPENDS fs_engine_format nlohmann_json::nlohmann_json ${PG_QUERY_LIBRARY})

@@ -184,18 +184,28 @@ Status bindDialect(const Syntax& value, Catalog& catalog)
     return {};
 }
 
+Status bindPlanChoice(const Syntax& value, Catalog& catalog)
+{
+    const std::string choice = lowerCase(value["sval"].text);
+    catalog.isOptimized = choice == "optimized";
+    if (catalog.isOptimized || choice == "written") return {};
+    return invalidAt(value.at, "this plan is unknown: use 'optimized' or 'written'");
+}
+
 Status bindSetting(const Syntax& setting, Catalog& catalog)
 {
     const std::vector<Syntax>& values = setting["args"].items;
     const std::string name = lowerCase(setting["name"].text);
     if (name == "dialect" && values.size() == 1) return bindDialect(values[0], catalog);
+    if (name == "plan" && values.size() == 1) return bindPlanChoice(values[0], catalog);
     const bool setsZone =
         name == "time_zone" || name == "timezone" || name == "table.local-time-zone";
     const bool setsTtl = name == "state_ttl" || name == "table.exec.state.ttl";
     if ((!setsZone && !setsTtl && name != "join_ttl" && name != "consistency")
         || values.size() != 1)
-        return refusedAt(setting.at, "the setting '" + setting["name"].text + "'",
-                         "set dialect, consistency, time_zone, state_ttl or join_ttl to one value");
+        return refusedAt(
+            setting.at, "the setting '" + setting["name"].text + "'",
+            "set dialect, consistency, plan, time_zone, state_ttl or join_ttl to one value");
     if (name == "consistency") {
         const std::string level = lowerCase(values[0]["sval"].text);
         catalog.isConsistent = level == "prefix";

@@ -497,6 +497,7 @@ private:
         stage_.emitted = stage_.columns = fieldsOf(emitted, graph_);
         stage_.retracts = node_.traits.retracts;
         stage_.ttlMs = node_.ttlMs;
+        stage_.reason = node_.reason;
         stage_.isRevised = std::holds_alternative<GroupOperator>(stage_.operation)
                            || std::holds_alternative<JoinOperator>(stage_.operation)
                            || std::holds_alternative<OverOperator>(stage_.operation);

@@ -22,6 +22,7 @@ struct Catalog {
     std::deque<CatalogEntry> entries = {};  // a later one hides an earlier one
     std::int64_t joinTtlMs = 0;
     bool isConsistent = true;                     // of SET consistency
+    bool isOptimized = true;                      // of SET plan
     std::string timeZone = {};                    // of SET time_zone; empty: it is not set
     ColumnSet arrivals = {};                      // the columns that hold proctime()
     std::vector<const Relation*> outerRows = {};  // of the enclosing queries; the nearest is last

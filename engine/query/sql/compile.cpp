@@ -5,6 +5,7 @@
 #include "engine/query/sql/dialect.h"
 #include "engine/query/sql/follow_clock.h"
 #include "engine/query/sql/foreign_comparisons.h"
+#include "engine/query/sql/optimize.h"
 #include "engine/query/sql/place_functions.h"
 
 namespace foreshard::sql {
@@ -40,6 +41,7 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
     FS_TRY_STATUS(followClock(graph));
     pushFilters(graph);
     orderJoins(graph);
+    if (catalog.isOptimized && !options.keepsWrittenPlan) optimize(graph, options);
     FS_TRY(const ClockUse clocks, chooseOperators(graph));
     markNeededColumns(graph, clocks.eventTime || options.keepsEventTime);
     FS_TRY(Plan plan, buildStages(graph, clocks.reachMs));

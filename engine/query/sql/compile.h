@@ -32,6 +32,9 @@ struct CompileOptions {
     std::function<void(DataType)> noteOrderedEnum = {};
     // In the default dialect, the intervals of changelogs have no months, as in release 0.4.0.
     bool hasFixedIntervals = false;
+    // The size of a table in bytes, or 0 if it is unknown. May be empty.
+    std::function<std::uint64_t(const SourceTable&)> measureTable = {};
+    bool keepsWrittenPlan = false;  // as with SET plan = 'written'
 };
 
 // kInvalid or kUnsupported with a position, as "ORIGIN:LINE:COLUMN: problem: suggestion".

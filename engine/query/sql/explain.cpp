@@ -288,6 +288,7 @@ std::string stageText(const Plan& plan, const Stage& stage)
 {
     const Description description = std::visit(Describer{stage}, stage.operation);
     std::string text = "\nStage " + stage.name + ": " + stage.summary + "\n";
+    if (!stage.reason.empty()) text += "  reason: " + stage.reason + "\n";
     for (const StageInput& input : stage.inputs)
         if (!input.isSeed) text += inputText(plan, stage, input);
     if (!description.computes.empty())
@@ -328,6 +329,7 @@ std::string explainPlan(const Plan& plan)
         text += "Source " + source.name + " " + planner::typedText(declaredColumns(source));
         if (source.timeColumn) text += "; event time " + source.columns[*source.timeColumn].name;
         if (source.time) text += "; event time " + scalarText(*source.time, source.columns);
+        if (source.bytes > 0) text += "; " + std::to_string(source.bytes) + " bytes when planned";
         text += source.envelope == Envelope::kNone ? "\n" : "; changelog\n";
     }
     for (const Stage& stage : plan.stages)

@@ -115,8 +115,31 @@ bool Traits::hasKeyWithin(const ColumnSet& columns) const
 Node* Graph::add(Operation operation, std::vector<Node*> inputs, TextPosition at)
 {
     nodes_.push_back({std::move(operation), std::move(inputs), at, ttlMs});
-    listColumns(nodes_.back());
-    return &nodes_.back();
+    Node& node = nodes_.back();
+    listColumns(node);
+    for (const Node* const input : node.inputs)
+        node.depth = std::max(node.depth, input->depth + 1);
+    depth_ = std::max(depth_, node.depth);
+    return &node;
+}
+
+Graph Graph::copy() const
+{
+    Graph other;
+    other.roots = roots;
+    other.ttlMs = ttlMs;
+    other.nodes_ = nodes_;
+    other.fields_ = fields_;
+    std::map<const Node*, Node*> places;
+    for (std::size_t i = 0; i < nodes_.size(); ++i)
+        places[&nodes_[i]] = &other.nodes_[i];
+    for (Node& node : other.nodes_)
+        for (Node*& input : node.inputs)
+            input = places.at(input);
+    for (Root& root : other.roots)
+        root.node = places.at(root.node);
+    other.unit_ = places[unit_];
+    return other;
 }
 
 Node* Graph::filter(Node* input, Scalars conjuncts)
@@ -165,6 +188,8 @@ std::vector<Node*> Graph::sorted()
 
 Status Graph::checkSize(TextPosition at) const
 {
+    if (depth_ > kNestedOperationsMax)
+        return tooLargeAt(at, "the query", kNestedOperationsMax, "nested operations");
     if (nodes_.size() <= kOperationsMax) return {};
     return tooLargeAt(at, "the job", kOperationsMax, "operations");
 }

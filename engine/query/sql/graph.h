@@ -180,6 +180,8 @@ struct Node {
     ColumnSet filteredNotNull = {};  // by conditions that pushFilters() moved below this node
     Traits traits = {};              // set by chooseOperators()
     ColumnSet needed = {};           // set by markNeededColumns()
+    std::size_t depth = 0;           // as bound
+    std::string reason = {};         // as in Stage
 };
 
 // Of the table whose rows reach `node` through first inputs alone; null if there is none.
@@ -216,6 +218,7 @@ public:
     // The nodes that the roots use, each after its inputs.
     std::vector<Node*> sorted();
     Status checkSize(TextPosition at) const;
+    Graph copy() const;
 
     ColumnId addColumn(Field field);
     // The column that has this value. A new one is added to `definitions`.
@@ -233,12 +236,17 @@ private:
     std::deque<Node> nodes_;
     Node* unit_ = nullptr;
     Fields fields_;
+    std::size_t depth_ = 0;
 };
 
 // Moves conditions towards the sources and into joins, and turns a limit on a rank into a top-N.
 void pushFilters(Graph& graph);
 // Avoids joins without a key. Comes after pushFilters().
 void orderJoins(Graph& graph);
+// Orders inner joins so that they store fewer rows. Needs SourceTable::bytes, or primary keys.
+void orderJoinsByCost(Graph& graph);
+// Computes equal joins, and other equal operations with state, only once.
+void shareSubplans(Graph& graph);
 // Derives the traits of each node, and from them how the node runs.
 Result<ClockUse> chooseOperators(Graph& graph);
 // `timed`: sources keep their time columns.

@@ -8,12 +8,6 @@
 namespace foreshard::sql::planner {
 namespace {
 
-bool callsLua(const Scalar& value)
-{
-    return value.kind == Scalar::Kind::kCall
-           && (value.text.starts_with("$lua_") || std::ranges::any_of(value.arguments, callsLua));
-}
-
 // Nothing, unless the step is a filter or a projection.
 std::optional<std::span<Scalar>> expressionsOfStep(Step& step)
 {

@@ -10,8 +10,9 @@ inline constexpr std::size_t kNameBytesMax = 63;
 inline constexpr std::size_t kSyntaxDepthMax = 100;
 inline constexpr std::size_t kExpressionTermsMax = 10'000;
 inline constexpr std::size_t kRowColumnsMax = 1000;
-inline constexpr std::size_t kOperationsMax = 500;
-inline constexpr std::size_t kUnionInputsMax = 32;
+inline constexpr std::size_t kOperationsMax = 20'000;
+inline constexpr std::size_t kNestedOperationsMax = 500;  // from a table to an output
+inline constexpr std::size_t kUnionInputsMax = 256;
 
 // Gives a position to an error of another module.
 Error located(TextPosition at, const Error& error);

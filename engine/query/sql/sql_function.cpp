@@ -113,8 +113,8 @@ Status SqlFunction::declare(const Syntax& statement, Catalog& catalog)
     if (reductionOf(function.name_)
         || (catalog.functions.contains(function.name_) && !statement.has("replace")))
         return invalidAt(at, "the function '" + function.name_ + "' exists: choose another name");
-    if (catalog.functions.size() == kOperationsMax)
-        return tooLargeAt(at, "the job", kOperationsMax, "functions");
+    if (catalog.functions.size() == kNestedOperationsMax)
+        return tooLargeAt(at, "the job", kNestedOperationsMax, "functions");
     FS_TRY(const Definition definition, definitionOf(statement, at));
     if (!statement.has("returnType"))
         return invalidAt(at, "the function has no result type: add RETURNS");

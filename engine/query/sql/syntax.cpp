@@ -100,7 +100,7 @@ private:
 
     Result<std::string> runParser()
     {
-        for (std::size_t aliases = 0; aliases < kOperationsMax; ++aliases) {
+        for (std::size_t aliases = 0; aliases < kNestedOperationsMax; ++aliases) {
             sql_.clear();
             starts_.clear();
             for (const Token& token : tokens_) {
@@ -116,7 +116,7 @@ private:
             if (!text.ends_with("in FROM must have an alias")) return syntaxError(token, text);
             tokens_[closingToken(tokens_, token)].sql += " \"$" + std::to_string(aliases) + "\" ";
         }
-        return tooLargeAt(tokens_[0].at, "the statement", kOperationsMax, "subqueries");
+        return tooLargeAt(tokens_[0].at, "the statement", kNestedOperationsMax, "subqueries");
     }
 
     std::size_t tokenOfByte(std::size_t byte) const

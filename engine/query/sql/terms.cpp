@@ -64,6 +64,12 @@ Scalar textLiteral(const std::string& text)
     return {Scalar::Kind::kLiteral, {TypeKind::kText}, 0, text};
 }
 
+bool callsLua(const Scalar& value)
+{
+    return value.kind == Scalar::Kind::kCall
+           && (value.text.starts_with("$lua_") || std::ranges::any_of(value.arguments, callsLua));
+}
+
 void addColumns(const Scalar& value, ColumnSet& columns)
 {
     if (isColumn(value)) columns.insert(idOf(value));

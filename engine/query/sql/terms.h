@@ -26,6 +26,7 @@ inline ColumnId idOf(const Scalar& column) { return static_cast<ColumnId>(column
 
 Scalar literalOf(TypeKind kind, std::int64_t cell);
 Scalar textLiteral(const std::string& text);
+bool callsLua(const Scalar& value);
 void addColumns(const Scalar& value, ColumnSet& columns);
 ColumnSet columnsOf(const Scalars& values);
 // The values that are columns themselves.

@@ -67,24 +67,28 @@ Result<sql::Plan> planToResume(const RunWords& words)
     return sql::decodePlan(job.storedPlan);
 }
 
-// Null unless compiling depends on the stored plan. With its catalog columns, a job also starts
-// while its database is down.
-std::unique_ptr<sql::Plan> planWithCatalogColumns(const RunWords& words)
+// Null for a new job, and for one that is reprocessed.
+std::unique_ptr<sql::Plan> runningPlan(const RunWords& words)
 {
     if (words.rereadsCatalog || (words.data.empty() && words.storedPlan.empty())) return nullptr;
     const auto plan = planToResume(words);
-    const auto hasThem = [](const auto& table) { return !catalogColumnsOf(table).empty(); };
-    if (!plan.ok() || (std::ranges::none_of(plan->sources, hasThem) && !callsFlagSums(*plan)))
-        return nullptr;
-    return std::make_unique<sql::Plan>(*plan);
+    return plan.ok() ? std::make_unique<sql::Plan>(*plan) : nullptr;
 }
 
 Result<SqlJob> compileStatements(const RunWords& words)
 {
     FS_TRY_STATUS(checkFlagsBesideSql(words));
     FS_TRY(const std::string text, sqlTextOf(words));
+    std::unique_ptr<sql::Plan> running = runningPlan(words);
+    if (!words.editedPlan.empty()) {
+        FS_TRY(sql::Plan edited, sql::decodePlan(words.editedPlan));
+        running = std::make_unique<sql::Plan>(std::move(edited));
+        // A deployment reads the columns of database tables again.
+        for (sql::SourceTable& table : running->sources)
+            table.options.clear();
+    }
     return compileSqlJob(text, words.sqlFile.empty() ? "SQL" : words.sqlFile, words.sqlFolder,
-                         words.keepsEventTime, planWithCatalogColumns(words).get());
+                         words.keepsEventTime, running.get());
 }
 
 Result<SqlJob> compileFlags(RunWords words)

@@ -300,7 +300,7 @@ Status chooseSinks(const RunWords& words, EngineHostOptions& options)
         const bool alone = sink.kind == SinkUri::Kind::kNull || sink.kind == SinkUri::Kind::kZmq;
         if (alone && words.sinks.size() > 1)
             return refuse("this kind cannot be combined with other sinks: remove it");
-        if (all.size() == kSinksMax) return refuse("a job supports up to 8 sinks: remove one");
+        if (all.size() == kSinksMax) return refuse("a job supports up to 64 sinks: remove one");
         for (const SinkUri& other : all) {
             if (other.mode != sink.mode)
                 return refuse("the sinks of a job share one mode: give each the same mode=");

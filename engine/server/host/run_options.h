@@ -72,6 +72,7 @@ struct RunWords {
     std::vector<std::string> unnest;
     std::string envelope;
     std::string storedPlan;  // encoded; replaces the compiled one, so that a cluster's edges agree
+    std::string editedPlan;  // encoded; the running one, whose choices the compiler keeps
     bool keepsEventTime = false;  // see sql::CompileOptions
     bool rereadsCatalog = false;  // instead of keeping the stored columns of database tables
 

@@ -8,6 +8,7 @@
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/dialect.h"
+#include "engine/job/directory/format_detection.h"
 #include "engine/query/lookup/lookup_tables.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/describe_job.h"
@@ -161,6 +162,23 @@ Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred,
     return job;
 }
 
+// 0 unless the table is in local files.
+std::uint64_t bytesOfTable(const sql::Options& options)
+{
+    const Result<NamedSource> source = sql::sourceOfTable(options);
+    const Result<SourceUri> uri = source.ok() ? parseSourceUri(source->uri) : source.error();
+    const bool isLocal = uri.ok() && uri->kind == SourceKind::kFile && uri->path != "-"
+                         && !uri->path.starts_with("s3://");
+    return isLocal ? bytesOfFiles(uri->path) : 0;
+}
+
+// With its catalog columns, a job also starts while its database is down.
+bool dependsOnStoredPlan(const sql::Plan& stored)
+{
+    const auto hasColumns = [](const auto& table) { return !catalogColumnsOf(table).empty(); };
+    return std::ranges::any_of(stored.sources, hasColumns) || callsFlagSums(stored);
+}
+
 Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOptions& settings,
                                  const std::string& folder, const sql::Plan* stored,
                                  const TablePermit& permit)
@@ -223,8 +241,22 @@ Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
                              const std::string& folder, bool keepsEventTime,
                              const sql::Plan* stored, const TablePermit& permit)
 {
-    return compileWithTables(text, {.origin = origin, .keepsEventTime = keepsEventTime}, folder,
-                             stored, permit);
+    sql::CompileOptions options{.origin = origin, .keepsEventTime = keepsEventTime};
+    // An edit keeps a stage only if the new plan has it too.
+    options.keepsWrittenPlan =
+        stored != nullptr && !sql::isOptimized(*stored)
+        && std::ranges::count_if(stored->stages, [](const auto& one) { return !one.shuffle; }) > 1;
+    options.measureTable = [&](const sql::SourceTable& table) -> std::uint64_t {
+        if (stored != nullptr) {
+            const auto known =
+                std::ranges::find(stored->sources, table.name, &sql::SourceTable::name);
+            if (known != stored->sources.end()) return known->bytes;
+        }
+        const Result<sql::Options> resolved = resolvedOptions(table.options, folder);
+        return resolved.ok() && (!permit || permit(*resolved).ok()) ? bytesOfTable(*resolved) : 0;
+    };
+    const bool needsStored = stored != nullptr && dependsOnStoredPlan(*stored);
+    return compileWithTables(text, options, folder, needsStored ? stored : nullptr, permit);
 }
 
 Result<SqlJob> compileFlagsAsSql(const std::string& text, bool keepsEventTime)

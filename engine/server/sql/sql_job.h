@@ -21,7 +21,8 @@ using TablePermit = std::function<Status(const sql::Options&)>;
 
 // Reads samples of the file tables. Relative paths start at `folder`, or
 // at the working directory. `keepsEventTime` and errors: see sql::compileSql().
-// While the query is that of `stored`, database tables keep the columns that they have there.
+// `stored` is the plan that the job runs, whose choices are kept. While the query is the same,
+// database tables keep the columns that they have there.
 Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin = "SQL",
                              const std::string& folder = {}, bool keepsEventTime = false,
                              const sql::Plan* stored = nullptr, const TablePermit& permit = {});

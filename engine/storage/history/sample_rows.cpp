@@ -202,7 +202,7 @@ std::string stagesJson(const std::vector<StageSample>& stages)
 
 std::vector<StageSample> stagesOfJson(const std::string& text)
 {
-    constexpr std::size_t kStagesMax = 32;
+    constexpr std::size_t kStagesMax = 512;
     if (text.empty()) return {};
     const auto json = nlohmann::json::parse(text, nullptr, false);
     if (!json.is_array() || json.size() > kStagesMax) return {};

@@ -246,19 +246,19 @@ RoundCore::Closing RoundCore::closing() const
         if (holdsChanges(rules_.stages[i], progress_)
             && !std::ranges::all_of(stages_[i].shards, isReady))
             continue;
-        all.stages |= std::uint64_t{1} << i;
+        all.stages.set(i);
         for (const ShardId id : stages_[i].shards)
             if (needsFrame(shards_.at(id), watermarks_)) all.shards.push_back(id);
     }
     return all;
 }
 
-void RoundCore::stamp(FrameHeader& header, std::uint64_t closingStages)
+void RoundCore::stamp(FrameHeader& header, const StageSet& closingStages)
 {
     const auto found = shards_.find(header.shard);
     if (found == shards_.end()) return;
     Shard& shard = found->second;
-    const bool closes = (closingStages >> shard.stage & 1U) != 0;
+    const bool closes = closingStages[shard.stage];
     shard.sentMs = header.eventTimeMs;
     const bool holds = holdsChanges(rules_.stages[shard.stage], progress_);
     shard.needsFrame = holds && !closes;

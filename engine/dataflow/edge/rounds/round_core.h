@@ -8,7 +8,11 @@
 #include "engine/dataflow/edge/rounds/round_pace.h"
 #include "engine/dataflow/edge/stages/watermark_core.h"
 
+#include <bitset>
+
 namespace foreshard {
+
+using StageSet = std::bitset<sql::Plan::kStagesMax>;
 
 class RoundCore {
 public:
@@ -20,7 +24,7 @@ public:
         std::int64_t watermarkMs = kNoTime;
     };
     struct Closing {
-        std::uint64_t stages = 0;     // one bit for each stage that has all rows of its round
+        StageSet stages;              // that have all rows of their round
         std::vector<ShardId> shards;  // that need a frame to close it
     };
 
@@ -46,9 +50,9 @@ public:
     // again if either returns true.
     bool advance(Instant now, bool inputIsOver, bool isStopped);
     Closing closing() const;
-    // Sets the OutputMode of a frame. `closingStages` is 0 unless it is its shard's last one in the
-    // batch.
-    void stamp(FrameHeader& header, std::uint64_t closingStages);
+    // Sets the OutputMode of a frame. `closingStages` is empty unless it is its shard's last one in
+    // the batch.
+    void stamp(FrameHeader& header, const StageSet& closingStages);
     // Closes a round in the stages that need no further frame for it.
     bool close();
     // The rows of the rounds up to this one belong to the next.

@@ -16,6 +16,7 @@
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/step_growth.h"
+#include "engine/query/pipeline/steps/selection.h"
 
 #include <algorithm>
 #include <utility>
@@ -96,11 +97,11 @@ bool needsStreamTimes(const sql::Plan& plan, std::size_t index, const sql::Stage
     return !stage.shuffle && judgesLateness(reader.stage, reader.input);
 }
 
-std::int64_t leastLimitMs(std::span<const std::int64_t> limitsMs, std::uint32_t tables)
+std::int64_t leastLimitMs(std::span<const std::int64_t> limitsMs, const SourceSet& tables)
 {
     std::int64_t ms = kNeverMs;
     for (std::size_t i = 0; i < limitsMs.size(); ++i)
-        if ((tables >> i & 1U) != 0) ms = std::min(ms, limitsMs[i]);
+        if (tables[i]) ms = std::min(ms, limitsMs[i]);
     return ms;
 }
 
@@ -170,12 +171,12 @@ std::vector<TableCounts> countTables(const sql::Plan& plan, const RecordColumns&
 
 }  // namespace
 
-std::vector<std::uint32_t> tablesOfStages(const sql::Plan& plan)
+std::vector<SourceSet> tablesOfStages(const sql::Plan& plan)
 {
-    std::vector<std::uint32_t> tables(plan.stages.size());
+    std::vector<SourceSet> tables(plan.stages.size());
     for (std::size_t i = 0; i < tables.size(); ++i)
         for (const sql::StageInput& input : plan.stages[i].inputs)
-            tables[i] |= input.fromSource ? 1U << input.from : tables[input.from];
+            tables[i] |= input.fromSource ? SourceSet().set(input.from) : tables[input.from];
     return tables;
 }
 
@@ -191,6 +192,7 @@ Result<StageCutter> StageCutter::make(std::shared_ptr<const sql::Plan> plan,
         for (std::size_t i = 0; i < inputs.size(); ++i) {
             const sql::StageInput& input = stage.inputs[i];
             FS_TRY(inputs[i].steps, sql::StepChain::compile(input.steps, open));
+            inputs[i].reads = sql::columnsReadBy(input.steps);
             if (!input.isSeed) lastReaders[{input.fromSource, input.from}] = &inputs[i];
         }
     }
@@ -285,7 +287,10 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
                 portions.add(i, compiled.steps, sql::seedRow(records->firstOffset));
             } else if (sql::RowBatch& from = rows[input.from]; !from.origins.empty()) {
                 offered += from.size();
-                portions.add(i, compiled.steps, compiled.lastReader ? std::move(from) : from);
+                portions.add(i, compiled.steps,
+                             compiled.lastReader ? std::move(from)
+                             : compiled.reads    ? sql::copyColumns(from, *compiled.reads)
+                                                 : from);
             }
         }
         out.valueErrors.emplace_back();
@@ -328,7 +333,7 @@ std::uint64_t StageCutter::cutPortion(std::uint32_t index, std::vector<sql::RowB
         }
         if (records != nullptr && routing.timed && needsStreamTimes(*plan_, index, input))
             setStreamTimes(batch, *records,
-                           leastLimitMs(limitsMs, tables_[index] & ~(1U << input.from)));
+                           leastLimitMs(limitsMs, SourceSet(tables_[index]).reset(input.from)));
         sql::preaggregate(stage, input, batch, values);
         routeInput(batch, *plan_, index, input);
         nameSomeKeys(batch, input.key, *routing.sharder, out.keys);

@@ -2,6 +2,7 @@
 // StageCutter does the per-row work of a pipeline at the edge: it runs the steps of the stages'
 // inputs, assigns slots and cuts frames. All workers share it. A cut may be repeated, after a
 // failed lookup or with other routes.
+#include "engine/connectors/source/input_time.h"
 #include "engine/dataflow/edge/block_cutter.h"
 #include "engine/dataflow/edge/stages/exchange_core.h"
 #include "engine/query/pipeline/steps/source_rows.h"
@@ -9,8 +10,8 @@
 
 namespace foreshard {
 
-// For each stage, one bit for each source table that feeds it, directly or through other stages.
-std::vector<std::uint32_t> tablesOfStages(const sql::Plan& plan);
+// For each stage, the source tables that feed it, directly or through other stages.
+std::vector<SourceSet> tablesOfStages(const sql::Plan& plan);
 
 class StageCutter {
 public:
@@ -37,6 +38,7 @@ private:
     struct Input {
         sql::StepChain steps;
         bool lastReader = false;  // of its table or stage, so it needs no copy of the rows
+        std::optional<sql::ColumnList> reads;  // the columns that the steps use; nothing: all
     };
 
     // `rows` has a batch for each source table if there are `records`, else for each stage.
@@ -52,7 +54,7 @@ private:
     std::shared_ptr<const sql::Plan> plan_;
     sql::SourceRows sourceRows_;
     std::vector<std::vector<Input>> inputs_;  // by stage
-    std::vector<std::uint32_t> tables_;       // see tablesOfStages()
+    std::vector<SourceSet> tables_;           // see tablesOfStages()
     bool stopsAtBadChanges_ = false;
 };
 

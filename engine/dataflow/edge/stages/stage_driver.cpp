@@ -250,7 +250,7 @@ void StageDriver::pollSoon()
 
 bool StageDriver::isWriting(std::size_t stage) const
 {
-    const auto hasStage = [stage](const Appended& one) { return (one.stages >> stage & 1U) != 0; };
+    const auto hasStage = [stage](const Appended& one) { return one.stages[stage]; };
     return pipelines_[stage].blocks() > 0 || std::ranges::any_of(inFlight_, hasStage);
 }
 
@@ -407,7 +407,7 @@ StageDriver::Appended StageDriver::addOutputs(BatchCore::Cut& batch, const Sourc
                 dueAt = std::min(dueAt, output.dueAt);
                 if (!received) appended.outputs[output.shard] = output.n;
             }
-            appended.stages |= std::uint64_t{1} << stage;
+            appended.stages.set(stage);
             noteBlock(block->cut);
             BatchCore::Cut cut = context_.batches.take(std::move(block->cut), kNoTime);
             track(cut.frames, dueAt, position);
@@ -462,7 +462,7 @@ void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
         // Only a shard's last frame follows all the rows that the new watermark accounts for.
         const bool isLast = header.n == progress_.shards[header.shard].lastN;
         if (isLast) header.eventTimeMs = watermarks_.watermarkOf(header.shard);
-        rounds_.stamp(header, isLast ? closing.stages : 0);
+        rounds_.stamp(header, isLast ? closing.stages : StageSet());
     }
     rounds_.close();
     rounds_.drain().noteBatch();

@@ -96,7 +96,7 @@ private:
     // The outputs in one batch.
     struct Appended {
         std::map<ShardId, FrameNo> outputs;
-        std::uint64_t stages = 0;  // one bit for each that they come from
+        StageSet stages;  // that they come from
     };
 
     void pollSoon();

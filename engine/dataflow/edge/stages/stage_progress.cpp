@@ -28,10 +28,38 @@ void takeCounts(NumberReader& in, StageProgress& progress)
         progress.tables.push_back({takeVarint(in), takeVarint(in), takeVarint(in)});
 }
 
+// Each varint has two flags, the bits of 30 tables, and a bit that announces another varint.
+constexpr std::size_t kTablesPerWord = 30;
+constexpr std::uint64_t kMoreTables = std::uint64_t{1} << 32U;
+
+void appendFlags(Bytes& out, const RoundProgress& rounds)
+{
+    const SourceSet mask((1U << kTablesPerWord) - 1);
+    SourceSet rest = rounds.loadingTables;
+    do {
+        const std::uint64_t tables = (rest & mask).to_ullong();
+        rest >>= kTablesPerWord;
+        appendVarint(out, (rounds.isInTransaction ? 1U : 0U) | (rounds.hasTransactions ? 2U : 0U)
+                              | tables << 2U | (rest.any() ? kMoreTables : 0));
+    } while (rest.any());
+}
+
+RoundProgress takeFlags(NumberReader& in)
+{
+    RoundProgress rounds;
+    std::uint64_t flags = kMoreTables;
+    for (std::size_t first = 0; (flags & kMoreTables) != 0 && in.ok(); first += kTablesPerWord) {
+        flags = takeVarint(in);
+        rounds.loadingTables |= SourceSet(flags % kMoreTables >> 2U) << first;
+    }
+    rounds.isInTransaction = (flags & 1U) != 0;
+    rounds.hasTransactions = (flags & 2U) != 0;
+    return rounds;
+}
+
 void appendRounds(Bytes& out, const RoundProgress& rounds)
 {
-    appendVarint(out, (rounds.isInTransaction ? 1U : 0U) | (rounds.hasTransactions ? 2U : 0U)
-                          | rounds.loadingTables << 2U);
+    appendFlags(out, rounds);
     appendVarint(out, rounds.reserved);
     appendVarint(out, rounds.layouts.size());
     for (const auto& [stage, layout] : rounds.layouts) {
@@ -52,9 +80,8 @@ void appendRounds(Bytes& out, const RoundProgress& rounds)
 RoundProgress takeRounds(NumberReader& in)
 {
     const auto takeSmall = [&in] { return static_cast<std::uint32_t>(takeVarint(in)); };
-    const std::uint32_t flags = takeSmall();
-    RoundProgress rounds{(flags & 1U) != 0, (flags & 2U) != 0, takeVarint(in)};
-    rounds.loadingTables = flags >> 2U;
+    RoundProgress rounds = takeFlags(in);
+    rounds.reserved = takeVarint(in);
     for (std::uint64_t left = takeVarint(in); left > 0 && in.ok(); --left) {
         const std::uint32_t stage = takeSmall();
         rounds.layouts[stage] = in.take<std::uint64_t>();
@@ -69,16 +96,16 @@ RoundProgress takeRounds(NumberReader& in)
 
 }  // namespace
 
-void RoundProgress::awaitTables(SourceSet tables)
+void RoundProgress::awaitTables(const SourceSet& tables)
 {
     loadingTables |= tables;
-    hasTransactions = hasTransactions || tables != 0;
+    hasTransactions = hasTransactions || tables.any();
 }
 
 void RoundProgress::noteRead(std::span<const InputTime> times)
 {
     for (std::size_t i = 0; i < times.size(); ++i)
-        if (times[i].isLoaded) loadingTables &= ~(1U << i);
+        if (times[i].isLoaded) loadingTables.reset(i);
 }
 
 Bytes encodeProgress(const StageProgress& progress)

@@ -28,10 +28,10 @@ struct RoundProgress {
     std::uint64_t reserved = 0;    // no later round has been ended in a shuffle
     std::map<std::uint32_t, std::uint64_t> layouts = {};  // a hash of each output stage's shards
     std::vector<OutputRound> boundaries = {};  // the last frames before recent splits and merges
-    SourceSet loadingTables = 0;  // added by an edit; their existing rows are one transaction
+    SourceSet loadingTables = {};  // added by an edit; their existing rows are one transaction
 
-    bool mayEndRound() const { return !isInTransaction && loadingTables == 0; }
-    void awaitTables(SourceSet tables);
+    bool mayEndRound() const { return !isInTransaction && loadingTables.none(); }
+    void awaitTables(const SourceSet& tables);
     // Call this for every read, in stream order.
     void noteRead(std::span<const InputTime> times);
     // See Source::Batch::endsInTransaction.

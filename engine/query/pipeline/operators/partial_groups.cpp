@@ -1,25 +1,25 @@
 #include "engine/query/pipeline/operators/partial_groups.h"
 
-#include "engine/common/base/byte_writer.h"
 #include "engine/common/wire/varint.h"
 #include "engine/query/pipeline/operators/call_columns.h"
-#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/row_groups.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
 
 #include <algorithm>
+#include <bit>
 
 namespace foreshard::sql {
 namespace {
 
-// Visits the rows that have a time.
+// Visits those of the first `count` rows that have a time.
 template <class Visit>
 void forEachPane(const GroupOperator& group, const StageInput& input, const RowBatch& rows,
-                 Visit visit)
+                 std::size_t count, Visit visit)
 {
     const WindowBounds bounds(group.window.value_or(WindowSpec{}));
     const Column& times = rows.columns[input.timeColumn.value_or(0)];
     WindowBounds::Pane pane;
-    for (std::size_t row = 0; row < rows.size(); ++row) {
+    for (std::size_t row = 0; row < count; ++row) {
         const std::int64_t ms = times.millisAt(row);
         if (!isEventTime(ms)) continue;
         if (ms < pane.startMs || ms >= pane.endMs) pane = bounds.paneOf(ms);
@@ -27,15 +27,33 @@ void forEachPane(const GroupOperator& group, const StageInput& input, const RowB
     }
 }
 
-// The rows of a batch by key, and by pane or else by sign.
+// The first `count` rows by key, and by pane or else by sign.
+RowGroups subgroupsOf(const GroupOperator& group, const StageInput& input, const RowBatch& rows,
+                      std::size_t count)
+{
+    RowGroups groups(count);
+    for (const std::size_t i : input.key)
+        groups.divideBy(rows.columns[i]);
+    if (!group.window && rows.retracts.empty()) return groups;
+    Column extra{{TypeKind::kBigint}, std::vector<std::int64_t>(count, kNullCell)};
+    for (std::size_t row = 0; row < count && !group.window; ++row)
+        extra.cells[row] = rows.retracts[row];
+    if (group.window)
+        forEachPane(group, input, rows, count, [&extra](std::size_t row, WindowBounds::Pane pane) {
+            extra.cells[row] = pane.startMs;
+        });
+    groups.divideBy(extra);
+    return groups;
+}
+
 class Subgroups {
 public:
-    Subgroups(const GroupOperator& group, const StageInput& input, RowBatch& rows)
-        : groups_(groupRows(group, input, rows))
+    Subgroups(const GroupOperator& group, const StageInput& input, const RowBatch& rows)
+        : groups_(subgroupsOf(group, input, rows, rows.size()))
     {
     }
 
-    const KeyGroups& groups() const { return groups_; }
+    const RowGroups& groups() const { return groups_; }
     const std::vector<std::int64_t>& counts() const { return counts_; }
 
     // Returns the stored accumulators of each group.
@@ -62,25 +80,7 @@ public:
     }
 
 private:
-    static KeyGroups groupRows(const GroupOperator& group, const StageInput& input, RowBatch& rows)
-    {
-        ColumnList key = input.key;
-        if (!group.window && rows.retracts.empty()) return {rows, key, 0};
-        key.push_back(rows.columns.size());
-        Column extra{{TypeKind::kBigint}, std::vector<std::int64_t>(rows.size(), kNullCell)};
-        for (std::size_t row = 0; row < rows.size() && !group.window; ++row)
-            extra.cells[row] = rows.retracts[row];
-        if (group.window)
-            forEachPane(group, input, rows, [&extra](std::size_t row, WindowBounds::Pane pane) {
-                extra.cells[row] = pane.startMs;
-            });
-        rows.columns.push_back(std::move(extra));
-        KeyGroups groups(rows, key, 0);
-        rows.columns.pop_back();
-        return groups;
-    }
-
-    KeyGroups groups_;
+    RowGroups groups_;
     std::vector<std::int64_t> counts_;
 };
 
@@ -89,7 +89,7 @@ bool hasLateRows(const GroupOperator& group, const StageInput& input, const RowB
 {
     bool isLate = false;
     if (group.window && !rows.watermarks.empty())
-        forEachPane(group, input, rows, [&](std::size_t row, WindowBounds::Pane pane) {
+        forEachPane(group, input, rows, rows.size(), [&](std::size_t row, WindowBounds::Pane pane) {
             isLate |= rows.watermarks[row] - input.delayMs >= pane.endMs;
         });
     return isLate;
@@ -98,11 +98,9 @@ bool hasLateRows(const GroupOperator& group, const StageInput& input, const RowB
 // How many groups `rows` rows have, if they resemble the sample. The share of its groups with one
 // row estimates how fast new ones appear (Good, 1953). Uses integers, because a partition must cut
 // the same frames again on another machine.
-std::size_t estimateGroups(const KeyGroups& sample, std::size_t rows)
+std::size_t estimateGroups(const RowGroups& sample, std::size_t rows)
 {
-    std::size_t singles = 0;
-    for (std::size_t group = 0; group < sample.size(); ++group)
-        singles += sample.rows(group).size() == 1 ? 1U : 0U;
+    const auto singles = static_cast<std::size_t>(std::ranges::count(sample.countRows(), 1U));
     std::size_t groups = sample.size();
     for (std::size_t seen = sample.groupOfRow().size(); seen < rows; seen *= 2)
         groups += groups * singles / sample.size() * std::min(seen, rows - seen) / seen;
@@ -110,21 +108,29 @@ std::size_t estimateGroups(const KeyGroups& sample, std::size_t rows)
 }
 
 // As differences between neighbours.
-TextColumn originsByGroup(const KeyGroups& groups, const RowBatch& rows, ValueContext& values)
+TextColumn originsByGroup(const RowGroups& groups, const RowBatch& rows, ValueContext& values)
 {
-    TextColumn texts;
-    ByteWriter list;
-    for (std::size_t group = 0; group < groups.size(); ++group) {
-        constexpr std::size_t kVarintBytesMax = 10;
-        list.clear();
-        char* to = list.room(groups.rows(group).size() * kVarintBytesMax);
+    struct List {
+        char* end = nullptr;
         std::uint64_t previous = 0;
-        for (const std::uint32_t row : groups.rows(group))
-            to = writeVarint(
-                to, foldSign(rows.origins[row] - std::exchange(previous, rows.origins[row])));
-        list.commit(to);
-        texts.push_back(values.keep(list.view()));
+    };
+    // The first difference is from 0, and no other is larger than twice the range of all origins.
+    constexpr std::size_t kVarintBytesMax = 10;
+    const auto [least, most] = std::ranges::minmax(rows.origins);
+    const auto each = static_cast<std::size_t>(std::bit_width(most - least) / 7 + 1);
+    std::vector<List> lists;
+    TextColumn texts;
+    for (const std::uint32_t count : groups.countRows()) {
+        lists.push_back({values.texts.allocate(2 * kVarintBytesMax + count * each)});
+        texts.push_back({lists.back().end, 0});
     }
+    for (std::size_t row = 0; row < rows.size(); ++row) {
+        List& list = lists[groups.groupOfRow()[row]];
+        const std::uint64_t origin = rows.origins[row];
+        list.end = writeVarint(list.end, foldSign(origin - std::exchange(list.previous, origin)));
+    }
+    for (std::size_t group = 0; group < lists.size(); ++group)
+        texts[group] = {texts[group].data(), lists[group].end};
     return texts;
 }
 
@@ -215,8 +221,7 @@ void preaggregate(const Stage& stage, const StageInput& input, RowBatch& rows, V
     constexpr std::size_t kReductionMin = 4;
     if (rows.size() < 2 * kSampleRows || input.isSeed || !takesPreaggregatedRows(stage)) return;
     const auto& group = std::get<GroupOperator>(stage.operation);
-    RowBatch sample = rows.select(allRows(kSampleRows));
-    const auto estimate = estimateGroups(Subgroups(group, input, sample).groups(), rows.size());
+    const auto estimate = estimateGroups(subgroupsOf(group, input, rows, kSampleRows), rows.size());
     if (estimate * kEstimatedReductionMin > rows.size()) return;
     if (hasLateRows(group, input, rows)) return;
     Subgroups subgroups(group, input, rows);

@@ -89,6 +89,35 @@ void compactValues(std::vector<T>& values, RowList rows)
 
 }  // namespace
 
+std::optional<ColumnList> columnsReadBy(const std::vector<Step>& steps)
+{
+    const auto* const filter = steps.empty() ? nullptr : std::get_if<FilterStep>(steps.data());
+    const std::size_t next = filter != nullptr ? 1 : 0;
+    const auto* const project =
+        next < steps.size() ? std::get_if<ProjectStep>(&steps[next]) : nullptr;
+    if (project == nullptr) return std::nullopt;
+    std::vector<bool> reads;
+    markReadColumns(project->columns, reads);
+    if (filter != nullptr) markReadColumns({filter->condition}, reads);
+    ColumnList columns = allColumns(reads.size());
+    std::erase_if(columns, [&reads](std::size_t i) { return !reads[i]; });
+    return columns;
+}
+
+RowBatch copyColumns(const RowBatch& rows, const ColumnList& columns)
+{
+    RowBatch copy;
+    for (const Column& column : rows.columns)
+        copy.columns.push_back({column.type});
+    for (const std::size_t i : columns)
+        copy.columns[i] = rows.columns[i];
+    copy.origins = rows.origins;
+    copy.retracts = rows.retracts;
+    copy.slots = rows.slots;
+    copy.watermarks = rows.watermarks;
+    return copy;
+}
+
 Result<Selection> Selection::compile(const FilterStep* filter, const ProjectStep* project)
 {
     Selection selection;

@@ -31,4 +31,9 @@ private:
     std::vector<Projected> projected_;
 };
 
+// The only columns that the steps need, if they begin with a Selection that projects.
+std::optional<ColumnList> columnsReadBy(const std::vector<Step>& steps);
+// The other columns have no cells.
+RowBatch copyColumns(const RowBatch& rows, const ColumnList& columns);
+
 }  // namespace foreshard::sql

@@ -129,6 +129,7 @@ std::string encodedStages(Plan plan)
         output.isConsistent = false;
     for (Stage& stage : plan.stages) {
         stage.isRevised = false;
+        stage.reason.clear();
         for (StageInput& input : stage.inputs)
             input.isPortioned = false;
         if (auto* group = std::get_if<GroupOperator>(&stage.operation))

@@ -171,6 +171,8 @@ public:
     Trial(const Rules& rules, std::uint64_t seed) : rules_(rules), random_(seed) {}
 
     const std::string& sql() const { return sql_; }
+    bool isShared() const { return isShared_; }
+    bool isReordered() const { return isReordered_; }
 
     // Returns the number of rows that were compared.
     Result<std::size_t> run(std::set<std::size_t>& operators)
@@ -185,7 +187,15 @@ public:
             FS_TRY_STATUS(tryView());
         FS_TRY_STATUS(addOutput("first", views_.back()));
         if (random_.chance(300)) FS_TRY_STATUS(addOutput("second", anyRelation()));
-        FS_TRY(const Plan compiled, compileSql(sql_));
+        // The planner's estimates may be arbitrarily wrong.
+        CompileOptions options;
+        if (random_.chance(600))
+            options.measureTable = [this](const SourceTable&) { return 10U << random_.below(20); };
+        FS_TRY(const Plan compiled, compileSql(sql_, options));
+        for (const Stage& stage : compiled.stages) {
+            isShared_ = isShared_ || stage.reason.starts_with("computes ");
+            isReordered_ = isReordered_ || stage.reason.starts_with("ordered ");
+        }
         FS_TRY(const std::size_t rows, check(compiled, operators));
         if (!random_.chance(400)) return rows;
         partitions_ = 2 + random_.below(2);
@@ -200,10 +210,8 @@ public:
         const Result<Plan> partitioned = partitionPlan(compiled, tables);
         if (partitioned.ok() && encodePlan(withoutShuffles(*partitioned)) != encodePlan(compiled))
             return Error{Errc::kInvalid, "removing the shuffles gives another plan"};
-        if (partitioned.ok()) return check(*partitioned, operators);
-        // Each stage gets two send stages at most.
-        if (3 * compiled.stages.size() > Plan::kStagesMax) return rows;
-        return partitioned.error();
+        if (!partitioned.ok()) return partitioned.error();
+        return check(*partitioned, operators);
     }
 
 private:
@@ -307,10 +315,8 @@ private:
         if (!plan.ok() && query.find("session(") != std::string::npos
             && plan.error().message.find("without a watermark") != std::string::npos)
             return {};
-        const std::size_t stages = plan.ok() ? plan->stages.size() : Plan::kStagesMax;
-        if ((plan.ok() || plan.error().message.find("32 stages") != std::string::npos)
-            && stages > Plan::kStagesMax / 2 - 2)
-            return {};
+        constexpr std::size_t kViewStagesMax = 14;  // keeps a trial quick
+        if (plan.ok() && plan->stages.size() > kViewStagesMax) return {};
         FS_TRY_STATUS(database_
                           ->execute("CREATE TABLE " + name + " AS SELECT k, v, s, t FROM ("
                                     + inDialect(query, false) + ") LIMIT 1500")
@@ -410,6 +416,8 @@ private:
     std::vector<Change> changes_;
     std::map<char, std::vector<Cells>> tables_;  // after all changes
     std::size_t partitions_ = 1;
+    bool isShared_ = false;
+    bool isReordered_ = false;
     std::set<char> partitionedByK_;
     Texts views_;
     std::string sql_ = inDialect(kTables, true);
@@ -431,10 +439,14 @@ private Q_SLOTS:
         std::set<std::size_t> operators;
         int failed = 0;
         int withRows = 0;
+        int shared = 0;
+        int reordered = 0;
         for (int seed = first; seed < first + seeds && failed < 20; ++seed) {
             Trial trial(rules, static_cast<std::uint64_t>(seed));
             const Result<std::size_t> rows = trial.run(operators);
             withRows += rows.ok() && *rows > 0 ? 1 : 0;
+            shared += trial.isShared() ? 1 : 0;
+            reordered += trial.isReordered() ? 1 : 0;
             if (rows.ok()) continue;
             ++failed;
             std::cerr << "seed " << seed << ": " << rows.error().message << "\n" << trial.sql();
@@ -442,6 +454,8 @@ private Q_SLOTS:
         QCOMPARE(failed, 0);
         if (seeds < kSeeds) return;
         QVERIFY(withRows > seeds * 3 / 4);
+        QVERIFY2(shared > seeds / 20, qPrintable(QString::number(shared)));
+        QVERIFY2(reordered > seeds / 100, qPrintable(QString::number(reordered)));
         QCOMPARE(operators.size(), std::variant_size_v<Operator>);
     }
 };

@@ -142,11 +142,11 @@ private Q_SLOTS:
             {"SELECT *" + repeated(",*", 200) + " FROM bid", "1000 columns"},
             {"CREATE TABLE t (a INT" + repeated(", c# INT", 1000) + ")", "1000 columns"},
             {"SELECT 1 FROM bid" + repeated(", bid b#", 150), "1000 columns"},
-            {repeated("CREATE TABLE t# (a INT);", 500), "500 tables"},
-            {views("SELECT p + 1 p FROM v#", 300), "500 operations"},
-            {views("SELECT p FROM v# UNION ALL SELECT p FROM v#", 40), "32 inputs"},
-            {views("SELECT count(*) p FROM v# GROUP BY p", 33), "32 stages"},
-            {repeated("CREATE MATERIALIZED VIEW v# AS SELECT url FROM bid;", 33), "32 stages"}};
+            {repeated("CREATE TABLE t# (a INT);", 20'000), "20000 tables"},
+            {views("SELECT p + 1 p FROM v#", 300), "500 nested operations"},
+            {views("SELECT p FROM v# UNION ALL SELECT p FROM v#", 40), "256 inputs"},
+            {views("SELECT count(*) p FROM v# GROUP BY p", 513), "500 nested operations"},
+            {repeated("CREATE MATERIALIZED VIEW v# AS SELECT url FROM bid;", 513), "512 stages"}};
         for (const auto& [sql, limit] : jobs) {
             const std::string outcome = outcomeOf(withTables(sql));
             QVERIFY2(outcome.find("more than " + limit) != std::string::npos,
