@@ -80,7 +80,7 @@ class JobChanges(ProgramTest):
         self.append("mine", "precious")
         for other in "csv:mine", "csv:in", "csv:./a", "jsonl:a", "null:", "csv:b?mode=immediate":
             self.sinks("csv:a", other, code=2)
-        self.sinks(*(f"csv:{name}" for name in "abcdefghi"), code=2)
+        self.sinks(*(f"csv:s{n}" for n in range(65)), code=2)
         self.assertEqual((self.read("mine"), self.counts_in("a")), ("precious\n", [1]))
         self.sinks("csv:a")
 

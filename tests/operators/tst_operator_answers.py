@@ -211,11 +211,11 @@ class OperatorAnswers(ProgramTest):
         (self.folder / "b.csv").write_text("k,t,v\ny,3,8\ny,4,1\n")
         self.assertIn("b.csv", self.finish(*JOIN, code=5).stderr)
 
-    def test_sixteen_sources_are_one_stream(self):
-        sources = [f"--source=s{i}=csv:a.csv" for i in range(17)]
-        self.assertIn("up to 16", self.finish(*sources, *FLAGS[2:], code=2).stderr)
+    def test_256_sources_are_one_stream(self):
+        sources = [f"--source=s{i}=csv:a.csv" for i in range(257)]
+        self.assertIn("256 sources", self.finish(*sources, *FLAGS[2:], code=2).stderr)
         self.finish(*sources[1:], *FLAGS[2:], *MINUTES)
-        self.assertEqual([row[-1] for row in self.results()[1:]], ["32", "16", "16"])
+        self.assertEqual([row[-1] for row in self.results()[1:]], ["512", "256", "256"])
 
     def test_options_of_a_source_stand_in_the_configuration(self):
         self.append("b.csv", "id,at,v", "y,3,7")

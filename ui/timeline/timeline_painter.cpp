@@ -4,6 +4,7 @@
 #include "ui/bridge/stage_names.h"
 #include "ui/models/checkpoint_status.h"
 #include "ui/theme/formatting.h"
+#include "ui/timeline/lane_figures.h"
 #include "ui/timeline/timeline_glyphs.h"
 
 #include <QPainter>
@@ -78,30 +79,6 @@ void drawElided(QPainter& painter, const QRectF& box, QString text)
         text.remove(0, colon + 2);
     painter.drawText(box, Qt::AlignLeft | Qt::AlignVCenter,
                      painter.fontMetrics().elidedText(text, Qt::ElideMiddle, qRound(box.width())));
-}
-
-void drawLaneFigures(QPainter& painter, const QRectF& row, const QString& forecast,
-                     const QString& replay)
-{
-    QRectF cell(timeline_size::kNameColumns - 8, row.top(), timeline_size::kFigure, row.height());
-    painter.drawText(cell, Qt::AlignRight | Qt::AlignVCenter, forecast);
-    cell.translate(timeline_size::kFigure, 0);
-    painter.drawText(cell, Qt::AlignRight | Qt::AlignVCenter | Qt::TextDontClip, replay);
-}
-
-// The shortest interval of a folded group, and the sums of its forecasts and replays.
-std::optional<TimelineLane> foldedTotal(const TimelineScene& scene, const TimelineRow& head)
-{
-    std::optional<TimelineLane> total;
-    for (const std::size_t member : head.members) {
-        const TimelineLane& lane = scene.lanes()[member];
-        if (!head.folded || !lane.state) continue;
-        if (!total) total.emplace().intervalMs = lane.intervalMs;
-        total->intervalMs = std::min(total->intervalMs, lane.intervalMs);
-        total->predicted = clampPpm(static_cast<double>(total->predicted) + lane.predicted);
-        total->bufferedRecords += lane.bufferedRecords;
-    }
-    return total;
 }
 
 // From the lane's newest checkpoint until now.
@@ -235,25 +212,16 @@ void TimelinePainter::paintHeadline(QPainter& painter, const TimelineRow& head, 
     painter.fillRect(row, tokens_.surface2);
     painter.fillRect(QRectF{0, row.bottom() - 1, row.width(), 1}, tokens_.line);
     painter.setFont(labelFont_);
-    QRectF label{8, row.top(), strip().left() - 16, row.height()};
-    QString count = head.members.size() == 1 ? QObject::tr("1 shard")
-                                             : QObject::tr("%1 shards").arg(head.members.size());
     painter.setPen(tokens_.textSoft);
-    const std::optional<TimelineLane> total = foldedTotal(scene_, head);
-    if (total && state_.sight == EngineSight::kLive) {
-        count = formatInterval(total->intervalMs);
-        label.setRight(timeline_size::kNameColumns - 8);
-        drawLaneFigures(painter, row, formatPercent(total->predicted),
-                        formatCount(total->bufferedRecords));
-    }
-    painter.drawText(label, Qt::AlignRight | Qt::AlignVCenter, count);
+    const QRectF label =
+        drawGroupFigures(painter, {8, row.top(), strip().left() - 16, row.height()}, scene_, head,
+                         state_.sight == EngineSight::kLive);
     painter.setPen(tokens_.text);
     const QString name = state_.arrangement.order == TimelineOrder::kStage
                              ? laneStageName(stages_, head.group)
                              : nodeName(*state_.newest, NodeId{head.group});
     drawElided(painter, label, head.folded ? QStringLiteral("\u25B8") : QStringLiteral("\u25BE"));
-    drawElided(painter,
-               label.adjusted(11, 0, -painter.fontMetrics().horizontalAdvance(count) - 6, 0), name);
+    drawElided(painter, label.adjusted(11, 0, 0, 0), name);
     if (!head.folded) return;
     const QRectF box = row.adjusted(strip().left(), 0, 0, -1);
     const double bottom = box.bottom() - kLaneGap;

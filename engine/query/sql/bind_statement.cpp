@@ -68,12 +68,14 @@ Status bindCreate(const Syntax& statement, Catalog& catalog)
     const bool materialized = statement.has("into");
     const Syntax& name = (materialized ? statement["into"]["rel"]
                                        : statement[isTable ? "relation" : "view"])["relname"];
-    if (catalog.find(name.text, name.at).ok()) {
+    const auto hasName = [&name](const CatalogEntry& one) { return sameName(one.name, name.text); };
+    if (std::ranges::any_of(catalog.entries, hasName)) {
         if (statement.has("if_not_exists")) return {};
         return invalidAt(name.at, "'" + name.text + "' is declared twice: rename or remove one");
     }
-    if (catalog.entries.size() == kOperationsMax)
-        return tooLargeAt(name.at, "the job", kOperationsMax, "tables and views");
+    constexpr std::size_t kEntriesMax = 2000;
+    if (catalog.entries.size() == kEntriesMax)
+        return tooLargeAt(name.at, "the job", kEntriesMax, "tables and views");
     CatalogEntry entry{name.text};
     if (isTable) {
         FS_TRY(entry.table, TableDefinition::declare(statement, catalog));

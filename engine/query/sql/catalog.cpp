@@ -14,13 +14,11 @@ void Catalog::warn(TextPosition at, const std::string& problem, const std::strin
 
 Result<CatalogEntry*> Catalog::find(const std::string& name, TextPosition at)
 {
+    for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry)
+        if (sameName(entry->name, name)) return &*entry;
     std::vector<std::string> names;
-    CatalogEntry* found = nullptr;
-    for (CatalogEntry& entry : entries) {
-        if (sameName(entry.name, name)) found = &entry;
+    for (const CatalogEntry& entry : entries)
         names.push_back(entry.name);
-    }
-    if (found != nullptr) return found;
     return invalidAt(at, "unknown table '" + name + "': "
                              + (names.empty() ? "declare it with CREATE TABLE"
                                               : "the job " + nameAdvice(name, names)));

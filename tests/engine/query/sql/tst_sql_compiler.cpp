@@ -142,7 +142,7 @@ private Q_SLOTS:
             {"SELECT *" + repeated(",*", 200) + " FROM bid", "1000 columns"},
             {"CREATE TABLE t (a INT" + repeated(", c# INT", 1000) + ")", "1000 columns"},
             {"SELECT 1 FROM bid" + repeated(", bid b#", 150), "1000 columns"},
-            {repeated("CREATE TABLE t# (a INT);", 20'000), "20000 tables"},
+            {repeated("CREATE TABLE t# (a INT);", 2000), "2000 tables"},
             {views("SELECT p + 1 p FROM v#", 300), "500 nested operations"},
             {views("SELECT p FROM v# UNION ALL SELECT p FROM v#", 40), "256 inputs"},
             {views("SELECT count(*) p FROM v# GROUP BY p", 513), "500 nested operations"},
