@@ -11,12 +11,51 @@
 
 #include <filesystem>
 #include <thread>
+#include <utility>
 
 namespace foreshard {
 namespace {
 
 // A feed reports a loss with its first look at the broker.
 constexpr Nanos kLossShowsWithin = 500ms;
+
+// Reads one source from a position, until it is known whether the source can resume there.
+struct ResumeTrial {
+    std::size_t source = 0;
+    std::unique_ptr<Source> reader;
+    std::optional<Instant> surveyedAt = {};
+    std::string trouble = "its broker does not answer";
+
+    std::optional<Result<bool>> poll(Instant now, Instant deadline)
+    {
+        if (now >= deadline) return Error{Errc::kUnavailable, trouble};
+        const Result<Source::Batch> batch = reader->read(1U << 20U, now);
+        if (!batch.ok() && batch.error().code == Errc::kGap) return Result<bool>(false);
+        if (!batch.ok()) return batch.error();
+        if (!batch->sight) return std::nullopt;
+        if (!batch->sight->waitingFor.empty()) trouble = batch->sight->waitingFor;
+        if (!batch->sight->waitingFor.empty() || batch->sight->parts.empty()) return std::nullopt;
+        surveyedAt = surveyedAt.value_or(now);
+        if (now - *surveyedAt < kLossShowsWithin) return std::nullopt;
+        return Result<bool>(true);
+    }
+};
+
+void finishTrials(std::vector<ResumeTrial> trials, Nanos timeout,
+                  std::vector<Result<bool>>& answers)
+{
+    const StrandThread clock("fs-clock");
+    for (const Instant deadline = clock.now() + timeout; !trials.empty();
+         std::this_thread::sleep_for(5ms)) {
+        for (ResumeTrial& trial : trials) {
+            std::optional<Result<bool>> answer = trial.poll(clock.now(), deadline);
+            if (!answer) continue;
+            answers[trial.source] = std::move(*answer);
+            trial.reader.reset();
+        }
+        std::erase_if(trials, [](const ResumeTrial& trial) { return !trial.reader; });
+    }
+}
 
 // The mark has the checksum of the file's footer.
 bool hasParquetFileChanged(const std::string& uri, BytesView cursor)
@@ -65,24 +104,31 @@ bool hasFileChanged(const StreamSchema& schema, std::size_t source, const Source
 Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema,
                          const SourceDoors& doors, std::size_t source, Nanos timeout)
 {
-    StrandThread clock("fs-clock");
-    SourceHelp help;
-    if (!schema.sources.empty()) help.only = source;
-    FS_TRY(const std::unique_ptr<Source> reader, doors.openBroker({schema, start, 0, false, help}));
-    const Instant deadline = clock.now() + timeout;
-    std::optional<Instant> surveyedAt;
-    std::string trouble = "its broker does not answer";
-    for (; clock.now() < deadline; std::this_thread::sleep_for(5ms)) {
-        const Result<Source::Batch> batch = reader->read(1U << 20U, clock.now());
-        if (!batch.ok() && batch.error().code == Errc::kGap) return false;
-        if (!batch.ok()) return batch.error();
-        if (!batch->sight) continue;
-        if (!batch->sight->waitingFor.empty()) trouble = batch->sight->waitingFor;
-        if (!batch->sight->waitingFor.empty() || batch->sight->parts.empty()) continue;
-        if (!surveyedAt) surveyedAt = clock.now();
-        if (clock.now() - *surveyedAt >= kLossShowsWithin) return true;
+    std::vector<const SourcePosition*> starts(source);
+    starts.push_back(&start);
+    return canResumeAll(starts, schema, doors, timeout).back();
+}
+
+std::vector<Result<bool>> canResumeAll(const std::vector<const SourcePosition*>& starts,
+                                       const StreamSchema& schema, const SourceDoors& doors,
+                                       Nanos timeout)
+{
+    constexpr std::size_t kReadersMax = 16;  // each has connections and buffers of its own
+    std::vector<Result<bool>> answers(starts.size(), true);
+    std::vector<ResumeTrial> trials;
+    for (std::size_t i = 0; i < starts.size(); ++i) {
+        if (starts[i] == nullptr) continue;
+        SourceHelp help;
+        if (!schema.sources.empty()) help.only = i;
+        auto reader = doors.openBroker({schema, *starts[i], 0, false, help});
+        if (reader.ok())
+            trials.push_back({i, std::move(*reader)});
+        else
+            answers[i] = reader.error();
+        if (trials.size() == kReadersMax) finishTrials(std::exchange(trials, {}), timeout, answers);
     }
-    return Error{Errc::kUnavailable, trouble};
+    finishTrials(std::move(trials), timeout, answers);
+    return answers;
 }
 
 std::string findLostInput(const StreamSchema& schema, const std::vector<std::string>& uris,
@@ -92,13 +138,18 @@ std::string findLostInput(const StreamSchema& schema, const std::vector<std::str
     const auto positions = jointPositions(schema, logged);
     SourceDoors doors;
     connectPreviewSources(doors, uris);
+    std::vector<const SourcePosition*> starts;
     for (std::size_t i = 0; positions.ok() && i < std::min(uris.size(), positions->size()); ++i) {
+        const SourcePosition& position = (*positions)[i];
+        if (hasFileChanged(schema, i, position))
+            return "source " + sourceText(schema, i)
+                   + " differs from the file that the job has read";
+        starts.push_back(isBrokerUri(uris[i]) && position.nextOffset > 0 ? &position : nullptr);
+    }
+    const auto answers = canResumeAll(starts, schema, doors, kSourceAnswersWithin);
+    for (std::size_t i = 0; i < answers.size(); ++i) {
         const std::string name = "source " + sourceText(schema, i);
-        if (hasFileChanged(schema, i, (*positions)[i]))
-            return name + " differs from the file that the job has read";
-        if (!isBrokerUri(uris[i]) || (*positions)[i].nextOffset == 0) continue;
-        const Result<bool> resumes =
-            canResumeAt((*positions)[i], schema, doors, i, kSourceAnswersWithin);
+        const Result<bool>& resumes = answers[i];
         if (!resumes.ok())
             return name + " cannot resume: " + resumes.error().withoutAdvice().message;
         if (!*resumes) return name + " has deleted input from after the saved state";

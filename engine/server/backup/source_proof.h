@@ -15,6 +15,10 @@ bool hasFileChanged(const StreamSchema& schema, std::size_t source, const Source
 // False: messages were deleted. kStale: they were replaced. kUnavailable after `timeout`.
 Result<bool> canResumeAt(const SourcePosition& start, const StreamSchema& schema,
                          const SourceDoors& doors, std::size_t source, Nanos timeout);
+// The same by source, for many at once. A source without a start counts as resuming.
+std::vector<Result<bool>> canResumeAll(const std::vector<const SourcePosition*>& starts,
+                                       const StreamSchema& schema, const SourceDoors& doors,
+                                       Nanos timeout);
 
 // Why the sources, with their secrets in `uris`, cannot resume where a saved job has stopped; empty
 // if they can.

@@ -271,10 +271,12 @@ Status checkSourcesResume(const NextGeneration& next, const StreamSchema& schema
     FS_TRY(const ReadPositions positions, readPositionsOf(next.cluster));
     SourceDoors doors;
     connectPreviewSources(doors, uris);
-    for (std::size_t i = 0; i < uris.size(); ++i) {
-        const SourcePosition* const position = positionIn(positions, sourceText(schema, i));
-        if (position == nullptr || !isBrokerUri(uris[i])) continue;
-        const Result<bool> resumes = canResumeAt(*position, schema, doors, i, kOldJobAnswersWithin);
+    std::vector<const SourcePosition*> starts(uris.size());
+    for (std::size_t i = 0; i < uris.size(); ++i)
+        if (isBrokerUri(uris[i])) starts[i] = positionIn(positions, sourceText(schema, i));
+    const auto answers = canResumeAll(starts, schema, doors, kOldJobAnswersWithin);
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        const Result<bool>& resumes = answers[i];
         // The workers wait for a broker that is down, and then make the same check.
         if (resumes.ok() ? *resumes : resumes.error().code == Errc::kUnavailable) continue;
         return Error{Errc::kGap, "source " + sourceText(schema, i)
