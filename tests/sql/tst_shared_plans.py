@@ -140,6 +140,23 @@ class Appended(ProgramTest):
             self.assertEqual({hit.get("stage") for hit in found["hits"]} - {None}, stages)
         self.assertEqual(self.call("rebuild", "--data", "data").stdout, self.read("t.csv"))
 
+    def test_a_filter_after_a_shared_join_cannot_change_from_now_on(self):
+        self.append("t.csv", "k,v", "1,1", "1,9")
+        job = """CREATE TABLE t (k BIGINT, v BIGINT) WITH (path = 't.csv');
+            CREATE MATERIALIZED VIEW a AS SELECT x.v FROM t x JOIN t y USING (k) WHERE x.v > {};
+            CREATE MATERIALIZED VIEW b AS SELECT x.v FROM t x JOIN t y USING (k)"""
+        self.finish("--query", job.format(5))
+        self.assertIn("a join that other outputs share",
+                      self.finish("--query", job.format(0), "--from-now", code=2).stderr)
+
+    def test_the_status_of_many_views_counts_records_at_once(self):
+        self.append("t.csv", "k,v", "1,1")
+        table = "CREATE TABLE t (k BIGINT, v BIGINT) WITH (path = 't.csv');"
+        self.start("--query", table + "".join(
+            f"CREATE MATERIALIZED VIEW v{n} AS SELECT sum(v + {n}) FROM t;" for n in range(400)))
+        # Two reports of the edge for each stage would take longer than wait_for() does.
+        self.wait_for(lambda: (self.status() or {}).get("records_applied"))
+
     def test_a_job_has_256_stages_200_sources_and_64_sinks(self):
         text = ""
         for n in range(200):

@@ -58,6 +58,20 @@ bool isSameSteps(const std::vector<Step>& one, const std::vector<Step>& other)
            == storedFormOf({{}, {}, {}, {}, {}, other, {}});
 }
 
+// Such a join has stored rows that the input's filter rejects, so a new filter would see them too.
+bool readsSharedJoin(const Plan& plan, const StageInput& input)
+{
+    if (input.fromSource) return false;
+    const Stage& from = plan.stages[input.from];
+    std::ptrdiff_t readers = 0;
+    for (const Stage& stage : plan.stages)
+        readers += std::ranges::count_if(stage.inputs, [&input](const StageInput& one) {
+            return !one.fromSource && one.from == input.from;
+        });
+    return std::holds_alternative<JoinOperator>(from.operation) && !from.reason.empty()
+           && readers > 1;
+}
+
 }  // namespace
 
 Continuation::Continuation(const Plan& stored, const Plan& wanted)
@@ -139,6 +153,10 @@ Status Continuation::match(std::size_t stored, std::size_t wanted)
             if (!input.fromSource) pin(input.from);
             continue;
         }
+        if (!isSameSteps(input.steps, now.inputs[i].steps)
+            && (readsSharedJoin(stored_.plan, input)
+                || readsSharedJoin(wanted_.plan, now.inputs[i])))
+            return cannotContinue("the change follows a join that other outputs share");
         if (!input.fromSource) FS_TRY_STATUS(match(input.from, now.inputs[i].from));
         change.inputs.insert(i);
     }
