@@ -25,6 +25,7 @@
     <message><source>The lag was %1 at its highest, and is now %2.</source><translation>Der Rückstand betrug höchstens %1 und ist jetzt %2.</translation></message>
     <message><source>3 of 4: The shard has moved while the job ran</source><translation>3 von 4: Der Shard ist im laufenden Job umgezogen</translation></message>
     <message><source>3 of 4: The shard is moving while the job runs</source><translation>3 von 4: Der Shard zieht im laufenden Job um</translation></message>
+    <message><source>After a failure, a shard replays its rows since its last checkpoint. At this load, even busy %1 can wait %2 and recover within %3.</source><translation>Nach einem Ausfall wiederholt ein Shard seine Zeilen seit dem letzten Checkpoint. Bei dieser Last kann selbst der ausgelastete %1 %2 warten und ist in %3 wiederhergestellt.</translation></message>
     <message><source>The lag is %1.</source><translation>Der Rückstand beträgt %1.</translation></message>
     <message><source>%1 has both busy shops, and the lag is %2. To keep its replay short, %3 takes a checkpoint every %4; quiet shards wait up to %5.</source><translation>%1 hat beide ausgelasteten Shops, und der Rückstand ist %2. Damit das Nachspielen kurz bleibt, schreibt %3 alle %4 einen Checkpoint; ruhige Shards warten bis zu %5.</translation></message>
     <message><source>3 of 4: Drag %1 to another column</source><translation>3 von 4: Ziehen Sie %1 in eine andere Spalte</translation></message>

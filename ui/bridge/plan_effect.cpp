@@ -12,10 +12,14 @@
 namespace foreshard::ui {
 namespace {
 
+Ppm loadAhead(const ShardSnapshot& shard)
+{
+    return shard.ahead.size() > kThreeSeconds ? shard.ahead[kThreeSeconds].p50 : shard.predicted;
+}
+
 Ppm loadToPlanWith(const ShardSnapshot& shard)
 {
-    const bool far = shard.ahead.size() > kThreeSeconds;
-    return plannedLoad(far ? shard.ahead[kThreeSeconds].p50 : shard.predicted, shard.waiting);
+    return plannedLoad(loadAhead(shard), shard.waiting);
 }
 
 // The share of the shard's load that a split takes away.
@@ -112,13 +116,16 @@ PlanEffect planEffect(const ClusterSnapshot& snapshot, const std::vector<PlanSte
 {
     std::map<ShardId, PlacedShard> placed;
     std::map<NodeId, double> before;
+    std::map<NodeId, double> backlogs;
     for (const ShardSnapshot& shard : snapshot.shards) {
         placed[shard.id] = {&shard, shard.node, loadToPlanWith(shard)};
         before[shard.node] += loadToPlanWith(shard);
+        backlogs[shard.node] += static_cast<double>(loadToPlanWith(shard)) - loadAhead(shard);
     }
     // A machine also reads, parses and writes for its partitions. A new worker has no forecast yet.
     for (const NodeSnapshot& node : snapshot.nodes)
-        if (!snapshot.partitions.empty()) before[node.id] = std::max(node.predicted, node.load);
+        if (!snapshot.partitions.empty())
+            before[node.id] = std::max(node.predicted, node.load) + backlogs[node.id];
     PlanEffect effect;
     std::map<NodeId, double> gained;
     for (const PlanStep& step : steps) {

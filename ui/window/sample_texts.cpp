@@ -41,6 +41,11 @@ SampleCaption sampleCaption(const SampleState& state, const ClusterSnapshot& now
     const QString longest =
         formatInterval(std::ranges::max(now.shards, {}, &ShardSnapshot::intervalMs).intervalMs);
     const QString lag = formatAge(now.flow.lagMs);
+    if (state.step == SampleStep::kCalm && interval == longest)
+        return {QObject::tr("1 of 4: Each shard has its own checkpoint interval"),
+                QObject::tr("After a failure, a shard replays its rows since its last checkpoint. "
+                            "At this load, even busy %1 can wait %2 and recover within %3.")
+                    .arg(shard, interval, formatSpan(targetMs))};
     if (state.step == SampleStep::kCalm)
         return {
             QObject::tr("1 of 4: Each shard has its own checkpoint interval"),

@@ -45,7 +45,10 @@ void SampleScript::enter(SampleStep step, Instant now)
 
 void SampleScript::measure(const ClusterSnapshot& status)
 {
+    // While a cluster starts, the shards of other stages can seem the busiest.
+    constexpr std::uint32_t kFunctionStage = 1;
     std::vector<ShardSnapshot> shards = status.shards;
+    std::erase_if(shards, [](const ShardSnapshot& one) { return one.stage != kFunctionStage; });
     std::ranges::sort(shards, std::greater<>(), &ShardSnapshot::actual);
     if (shards.size() < 2 || shards[1].recordsPerSecond <= 0 || shards[0].nanosPerRecord <= 0)
         return;

@@ -92,7 +92,12 @@ private Q_SLOTS:
             shard.actual = static_cast<Ppm>(1000 * id);
             shard.recordsPerSecond = 10;
             shard.nanosPerRecord = 1e6;
+            shard.stage = 1;
         }
+        ShardSnapshot& starting = status.shards.emplace_back(status.shards.back());
+        starting.id = {3};
+        starting.stage = 2;
+        starting.actual *= 2;
         SampleScript script;
         std::vector<CommandBody> sent;
         Instant now;
