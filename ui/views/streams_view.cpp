@@ -270,7 +270,7 @@ void StreamsView::showParts(const ClusterSnapshot& snapshot)
     for (const SourcePart& part : sight.parts)
         rows.push_back({plainText(part.name), amountOf(sight, part.position),
                         amountOf(sight, part.end - std::min(part.end, part.position)),
-                        isReadingPaused(snapshot) && part.state == "at its end"
+                        isReadingPaused(snapshot) && part.state != "waiting"
                             ? tr("paused")
                             : engineText(part.state)});
     partsTable_->setVisible(!rows.empty());

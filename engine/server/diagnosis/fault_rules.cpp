@@ -63,8 +63,10 @@ const char* codeOfSourceProblem(const SourceSnapshot& source)
 bool isFailureOfSink(const std::string& failure) { return failure.starts_with("sink "); }
 
 // The cause comes first, because a header has no room for the address.
-std::string sinkProblemText(const std::string& problem)
+std::string sinkProblemText(const std::string& problem, const std::string& address)
 {
+    if (!address.empty() && problem.starts_with(address + ' '))
+        return "the sink" + shown(problem.substr(address.size()));
     const std::size_t cause = problem.find(": ");
     if (!isFailureOfSink(problem) || cause == std::string::npos) return shown(problem);
     return "the sink fails: " + shown(problem.substr(cause + 2)) + " ("
@@ -107,14 +109,15 @@ void addConnectorFaults(const ClusterSnapshot& status, Symptoms& all)
     const bool isStarved =
         status.sink.problemCode == ProblemCode::kSinkUnreachable && starvedMachine(status.time);
     if (!status.sink.problem.empty() && !status.sink.isSlow && !isStarved)
-        all.push_back({{finding::kSinkRefusing, kError, sinkProblemText(status.sink.problem)},
+        all.push_back({{finding::kSinkRefusing, kError,
+                        sinkProblemText(status.sink.problem, status.sink.uri)},
                        kProblemLastsMs,
                        true});
     const auto refused =
         std::ranges::find_if(status.partitions, isFailureOfSink, &PartitionSnapshot::problem);
     if (refused != status.partitions.end() && status.sink.problem.empty())
         all.push_back(
-            {{finding::kSinkRefusing, kError, sinkProblemText(refused->problem)}, 0, true});
+            {{finding::kSinkRefusing, kError, sinkProblemText(refused->problem, {})}, 0, true});
 }
 
 void addMachineFaults(const ClusterSnapshot& status, Symptoms& all)

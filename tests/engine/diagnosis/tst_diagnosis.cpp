@@ -103,6 +103,20 @@ private Q_SLOTS:
                  finding::kSlowSink);
     }
 
+    void refusingSink_isNamedByItsCause_beforeItsAddress()
+    {
+        ClusterSnapshot status = runningJob();
+        status.sink.uri = "postgres:host=db";
+        const auto textFor = [&status](const char* problem) {
+            status.sink.problem = problem;
+            return diagnosisAfter(10, status, [](int) { return 0; }).findings.at(0).text;
+        };
+        QCOMPARE(textFor("postgres:host=db is not accepting rows: full"),
+                 "the sink is not accepting rows: full");
+        QCOMPARE(textFor("sink postgres:host=db: too long"),
+                 "the sink fails: too long (sink postgres:host=db)");
+    }
+
     void endOfABacklog_ignoresThePauseThatCausedIt()
     {
         DiagnosisCore core;
