@@ -75,6 +75,10 @@ class Deploy(ProgramTest):
     def kill(self, machine):
         os.kill(int((self.cluster / machine / "LOCK").read_text().split()[0]), signal.SIGKILL)
 
+    def purge_before_last_subject(self, messages):
+        """The reader of the other subject stores only after 10 s that it has passed these."""
+        self.orders.client.api("STREAM.PURGE.ORDERS", keep=messages)
+
     def await_partitions(self, condition):
         self.wait_for(lambda: (rows := self.json("status").get("partitions"))
                       and all(map(condition, rows)))
@@ -102,7 +106,7 @@ class Deploy(ProgramTest):
                           ("roll back to version 1", "ctl")])
         audit = self.call("history", "--data", self.cluster / self.machine, "--kind", "command")
         self.assertIn("roll back to version 1", audit.stdout)
-        self.orders.client.api("STREAM.PURGE.ORDERS")
+        self.purge_before_last_subject(20)
         self.assertIn("savepoint", self.ctl("job", "roll-back", 2, "--reprocess").stderr)
         self.assert_sink(len)
         self.assertRegex(self.refusal("roll-back", 1, "--reprocess"),
@@ -110,11 +114,14 @@ class Deploy(ProgramTest):
 
     def test_a_savepoint_makes_a_rollback_exact_after_the_source_has_deleted_input(self):
         self.output = "CREATE MATERIALIZED VIEW totals AS"
-        self.up(f'sink = "sqlite:{self.folder}/out.db?table=shops"', partitions=2)
+        self.up(f'sink = "sqlite:{self.folder}/out.db?table=shops"', 'policy = "fixed:60000"',
+                partitions=2)
         self.ctl("job", "deploy", self.job())
         self.assert_sink(sum)
+        self.orders.send(80)  # after the checkpoints of the start
+        self.assert_sink(sum)
         self.ctl("job", "deploy", self.job("count"), "--reprocess")
-        self.orders.client.api("STREAM.PURGE.ORDERS")
+        self.purge_before_last_subject(40)
         self.orders.send(40)
         self.assert_sink(len)
         self.assertIn("--accept-partial",

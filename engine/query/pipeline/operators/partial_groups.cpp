@@ -122,7 +122,7 @@ TextColumn originsByGroup(const RowGroups& groups, const RowBatch& rows, ValueCo
     TextColumn texts;
     for (const std::uint32_t count : groups.countRows()) {
         lists.push_back({values.texts.allocate(2 * kVarintBytesMax + count * each)});
-        texts.push_back({lists.back().end, 0});
+        texts.push_back({lists.back().end, lists.back().end});
     }
     for (std::size_t row = 0; row < rows.size(); ++row) {
         List& list = lists[groups.groupOfRow()[row]];
