@@ -60,15 +60,18 @@ class SharedTest(ProgramTest):
         for _ in range(count // 20):
             self.put("items", "item", {"item": below(12), "kind": f"k{below(3)}"})
 
-    def assert_views(self, views):
+    def answer(self, query):
         script = "".join(
             f"""CREATE TEMP TABLE {name} ({COLUMNS[name]}); INSERT INTO {name} SELECT * FROM
             json_populate_recordset(NULL::{name}, $j${json.dumps(list(rows.values()))}$j$);"""
             for name, rows in self.tables.items())
+        rows = rows_of(self.postgres.sql(f"{script} COPY ({query}) TO STDOUT (FORMAT csv)"))
+        self.assertTrue(rows)
+        return rows
+
+    def assert_views(self, views):
         for name, query in views.items():
-            wanted = rows_of(self.postgres.sql(f"{script} COPY ({query}) TO STDOUT (FORMAT csv)"))
-            self.assertTrue(wanted)
-            self.assertCountEqual(self.results("--view", name)[1:], wanted, name)
+            self.assertCountEqual(self.results("--view", name)[1:], self.answer(query), name)
 
 
 class Sharing(SharedTest):
@@ -125,6 +128,21 @@ class Sharing(SharedTest):
         self.change(40)
         self.assertEqual(len(json.loads(self.finish(*job_of(views)).stdout)["stages"]), len(before))
         self.assert_views(views)
+
+
+class OnCluster(SharedTest):
+    def test_a_plan_that_needs_compression_runs_through_shuffles(self):
+        views = VIEWS | {f"v{n}": LANDS.format(f"{JOINED} WHERE total > {n}") for n in range(80)}
+        self.append("job.sql", job_of(views)[1])
+        self.append("job.toml", "[run]", 'sql = "job.sql"', 'predictor = "off"')
+        self.addCleanup(self.call, "cluster", "down", "--data", "c")
+        self.call("cluster", "up", "--config", "job.toml", "--data", "c", "--machines", 1,
+                  "--partitions", 2)
+        self.change(100)
+        for name in *VIEWS, "v0", "v79":
+            wanted = sorted(self.answer(views[name]))
+            self.wait_for(lambda n=name, rows=wanted: rows == sorted(rows_of(self.call(
+                "results", "--connect", "ipc://c/m0/ctl.sock", "--view", n, code=None).stdout)[1:]))
 
 
 class Appended(ProgramTest):

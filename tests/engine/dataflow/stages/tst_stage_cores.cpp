@@ -312,6 +312,10 @@ private Q_SLOTS:
 
     void progress_keepsItsBytes_andRefusesOthers()
     {
+        StageProgress loading{{{}}};
+        loading.rounds.awaitTables(SourceSet().set(29).set(30).set(255));
+        QCOMPARE(decodeProgress(encodeProgress(loading), 1)->rounds.loadingTables,
+                 loading.rounds.loadingTables);
         Bytes bytes = encodeProgress({{{3, 2, "x"}}, {{kRight, {300, 7}}}, 9});
         QCOMPARE(hexOfBytes(bytes), "0109000000000000000103000000000000000201780102ac0207");
         QCOMPARE(encodeProgress(*decodeProgress(bytes, 1)), bytes);

@@ -96,6 +96,26 @@ private Q_SLOTS:
         QCOMPARE(encodePlan(plan), text);
     }
 
+    void version10_hasSizesAndReasons()
+    {
+        const std::string text =
+            "foreshard-plan 10 152 CREATE TABLE t (k TEXT) WITH (path='s.csv'); SELECT 1 AS a "
+            "FROM t x JOIN t y USING (k) JOIN t z USING (k) UNION ALL SELECT 2 FROM t x JOIN t y "
+            "USING (k)1 1 t2 4 path5 s.csv1 1 k8 0 0 0 0 0 0 0 0 0 0 0 0 0 8 3 6 join-115 inner "
+            "join on k2 1 0 0 1 1 k8 0 0 0 0 1 0 0 0 0 0 0 0 0 1 0 0 1 1 k8 0 0 0 0 1 0 0 0 0 0 1"
+            " 0 0 2 0 0 0 0 0 0 0 0 2 1 k8 0 0 0 0 1 k8 0 0 0 0 0 2 1 k8 0 0 0 0 1 k8 0 0 0 0 0 0"
+            " 0 0 1 27 computes 2 equal joins once6 join-215 inner join on k2 0 0 1 1 1 0 8 0 0 0"
+            " 0 0 0 0 1 1 k8 0 0 0 0 1 0 0 0 0 0 0 0 0 1 0 0 1 1 k8 0 0 0 0 1 0 0 0 0 0 1 0 0 2 0"
+            " 0 0 0 0 0 0 0 2 1 k8 0 0 0 0 1 k8 0 0 0 0 1 1 1 1 2 0 0 0 0 1 0 0 1 1 a2 0 0 0 0 0 "
+            "0 0 0 1 0 8 select-317 pass rows through2 0 1 0 1 1 a2 0 0 0 0 0 0 0 0 0 0 0 0 0 0 1"
+            " 1 1 1 2 0 0 0 0 2 0 0 1 1 a2 0 0 0 0 0 0 0 0 0 0 0 0 0 1 1 a2 0 0 0 0 0 1 1 a2 0 0 "
+            "0 0 0 1 0 0 0 0 0 1 6 result1 1 a2 0 0 0 0 0 0 1 0 0 1 0 0 ";
+        const Plan plan = decodePlan(text).value();
+        QCOMPARE(plan.sources.at(0).bytes, 8U);
+        QCOMPARE(plan.stages.at(0).reason, "computes 2 equal joins once");
+        QCOMPARE(encodePlan(plan), text);
+    }
+
     void newerVersion_isUnsupported()
     {
         QCOMPARE(decodePlan("foreshard-plan 11 x").error().code, Errc::kUnsupported);
