@@ -66,7 +66,8 @@ class RecoveryTarget(PartitionedTest):
         status = self.running(
             lambda status: sum(one["records_applied"] for one in used(status)) >= 1000)
         before = {one["id"]: new_checkpoint(one["id"], 0) for one in used(status)}
-        self.assertGreater(max(one["keys"] for one in before.values()), 10)
+        # An earlier checkpoint may already have the keys, so the stage is asked for them.
+        self.running(lambda now: max(one["state_entries"] for one in now["stages"]) > 10)
         self.machines[1].end()
         self.running()
 

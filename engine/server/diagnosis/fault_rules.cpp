@@ -17,6 +17,7 @@ using enum EventSeverity;
 
 constexpr WallMillis kProblemLastsMs = 3000;
 constexpr WallMillis kRestartLastsMs = 10'000;  // longer than an ordinary failover
+constexpr WallMillis kFailureShownMs = 2000;    // a worker can restart between two diagnoses
 constexpr WallMillis kRiskLastsMs = 60'000;
 constexpr WallMillis kLossWindowMs = 10'000;
 constexpr WallMillis kQuietInputMs = 15'000;
@@ -138,7 +139,8 @@ void addMachineFaults(const ClusterSnapshot& status, Symptoms& all)
                        wasHeard ? 0 : kRestartLastsMs});
     }
     for (const Milestone& one : status.milestones)
-        if (one.kind == MilestoneKind::kWorkerFailure && one.endedMs == 0
+        if (one.kind == MilestoneKind::kWorkerFailure
+            && (one.endedMs == 0 || status.wallMs - one.endedMs < kFailureShownMs)
             && !isFailureOfSink(one.detail)) {
             all.push_back({{.code = finding::kWorkerFailed,
                             .text = "a worker on machine " + printable(one.machine)

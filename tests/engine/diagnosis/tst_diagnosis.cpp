@@ -117,6 +117,18 @@ private Q_SLOTS:
                  "the sink fails: too long (sink postgres:host=db)");
     }
 
+    void workerFailure_betweenTwoDiagnoses_isAnAlert()
+    {
+        ClusterSnapshot status = runningJob();
+        Milestone& failure = status.milestones.emplace_back();
+        failure.kind = MilestoneKind::kWorkerFailure;
+        failure.wallMs = status.wallMs - 900;
+        failure.endedMs = status.wallMs - 100;
+        QCOMPARE(diagnosisAfter(0, status, [](int) { return 0; }).findings.at(0).code,
+                 finding::kWorkerFailed);
+        QVERIFY(diagnosisAfter(30, status, [](int) { return 0; }).findings.empty());
+    }
+
     void endOfABacklog_ignoresThePauseThatCausedIt()
     {
         DiagnosisCore core;
