@@ -93,8 +93,8 @@
     <message><source>Show the machines and logs</source><translation>Maschinen und Logs zeigen</translation></message>
     <message><source>Time: %1. Busy threads: %2, waiting for a processor: %3.</source><translation>Zeit: %1. Beschäftigte Threads: %2, auf einen Prozessor wartend: %3.</translation></message>
     <message><source>%1. Effect: %2.</source><translation>%1. Auswirkung: %2.</translation></message>
-    <message><source>incident, resolved after %1, began %2</source><translation>Vorfall, behoben nach %1, Beginn %2</translation></message>
-    <message><source>incident, open for %1, began %2</source><translation>Vorfall, offen seit %1, Beginn %2</translation></message>
+    <message><source>Incident, resolved after %1, began %2</source><translation>Vorfall, behoben nach %1, Beginn %2</translation></message>
+    <message><source>Incident, open for %1, began %2</source><translation>Vorfall, offen seit %1, Beginn %2</translation></message>
     <message><source>1 % of the records take longer than this to reach the sink, or the results if there is no sink.</source><translation>1 % der Datensätze brauchen länger bis zur Senke oder, ohne Senke, bis zu den Ergebnissen.</translation></message>
     <message><source>Send a test alert</source><translation>Testalarm senden</translation></message>
     <message><source>Whoever receives the alerts is notified.</source><translation>Die Empfänger der Alarme werden benachrichtigt.</translation></message>
@@ -104,7 +104,6 @@
     <message><source>Save a support bundle…</source><translation>Support-Paket speichern…</translation></message>
     <message><source>● %1 at %2: running</source><translation>● %1 unter %2: läuft</translation></message>
     <message><source>✕ %1 at %2: no contact</source><translation>✕ %1 unter %2: kein Kontakt</translation></message>
-    <message><source>Incident, %1</source><translation>Vorfall, %1</translation></message>
     <message><source>The cluster has no leader</source><translation>Der Cluster hat keinen Leader</translation></message>
     <message><source>Machines and incidents</source><translation>Maschinen und Vorfälle</translation></message>
     <message><source>Log of the surviving machine</source><translation>Log der verbliebenen Maschine</translation></message>
@@ -1579,7 +1578,7 @@
     <message><source>Show this moment</source><translation>Diesen Moment zeigen</translation></message>
     <message><source>Silence for an hour</source><translation>1 Stunde stumm</translation></message>
     <message><source>, silenced until %1</source><translation>, stumm bis %1</translation></message>
-    <message><source>alert since %1</source><translation>Alarm seit %1</translation></message>
+    <message><source>Alert since %1</source><translation>Alarm seit %1</translation></message>
     <message><source>Sink</source><translation>Senke</translation></message>
     <message><source>Size</source><translation>Größe</translation></message>
     <message><source>Size of the cards</source><translation>Größe der Karten</translation></message>

@@ -121,8 +121,8 @@ QString incidentSpanText(const Incident& incident)
 {
     const QString began =
         QDateTime::fromMSecsSinceEpoch(incident.beganMs).toString(u"yyyy-MM-dd HH:mm t");
-    return (incident.isOver ? QObject::tr("incident, resolved after %1, began %2")
-                            : QObject::tr("incident, open for %1, began %2"))
+    return (incident.isOver ? QObject::tr("Incident, resolved after %1, began %2")
+                            : QObject::tr("Incident, open for %1, began %2"))
         .arg(formatAge(incident.seenMs - incident.beganMs), began);
 }
 

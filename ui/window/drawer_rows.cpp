@@ -103,7 +103,7 @@ std::vector<DrawerRow> alertRows(const std::vector<Alert>& active, WallMillis no
     constexpr WallMillis kBelongsWithinMs = 3000;
     std::vector<DrawerRow> rows;
     for (const Alert& alert : active) {
-        QString state = tr("alert since %1").arg(localClockText(alert.sinceMs));
+        QString state = tr("Alert since %1").arg(localClockText(alert.sinceMs));
         if (alert.acknowledged) state += tr(", acknowledged");
         if (alert.silentUntilMs > nowMs)
             state += tr(", silenced until %1").arg(localClockText(alert.silentUntilMs).left(5));

@@ -23,8 +23,7 @@ QString survivorFacts(const ClusterSnapshot& status)
     }
     const std::vector<Incident>& incidents = status.diagnosis.incidents;
     for (auto one = incidents.rbegin(); one != incidents.rend(); ++one)
-        lines << QString() << QObject::tr("Incident, %1").arg(incidentSpanText(*one))
-              << incidentText(*one);
+        lines << QString() << incidentSpanText(*one) << incidentText(*one);
     return lines.join(u'\n');
 }
 
