@@ -8,6 +8,7 @@ import signal
 import sqlite3
 import subprocess
 import types
+import time
 import unittest
 from unittest import mock
 
@@ -75,9 +76,9 @@ class Deploy(ProgramTest):
     def kill(self, machine):
         os.kill(int((self.cluster / machine / "LOCK").read_text().split()[0]), signal.SIGKILL)
 
-    def purge_before_last_subject(self, messages):
-        """The reader of the other subject stores only after 10 s that it has passed these."""
-        self.orders.client.api("STREAM.PURGE.ORDERS", keep=messages)
+    def await_bookmarks(self):
+        """A reader stores only after up to 12 s that it has passed another subject's messages."""
+        time.sleep(13)
 
     def await_partitions(self, condition):
         self.wait_for(lambda: (rows := self.json("status").get("partitions"))
@@ -99,6 +100,7 @@ class Deploy(ProgramTest):
         self.ctl("job", "deploy", "job.sql", "--reprocess")
         self.orders.send(40)
         self.assert_sink(len)
+        self.await_bookmarks()
         self.ctl("job", "roll-back", 1, "--reprocess")
         self.assert_sink(sum)
         self.assertEqual([(change, actor.split()[0]) for change, actor in self.changes()],
@@ -106,7 +108,7 @@ class Deploy(ProgramTest):
                           ("roll back to version 1", "ctl")])
         audit = self.call("history", "--data", self.cluster / self.machine, "--kind", "command")
         self.assertIn("roll back to version 1", audit.stdout)
-        self.purge_before_last_subject(20)
+        self.orders.client.api("STREAM.PURGE.ORDERS")
         self.assertIn("savepoint", self.ctl("job", "roll-back", 2, "--reprocess").stderr)
         self.assert_sink(len)
         self.assertRegex(self.refusal("roll-back", 1, "--reprocess"),
@@ -120,8 +122,9 @@ class Deploy(ProgramTest):
         self.assert_sink(sum)
         self.orders.send(80)  # after the checkpoints of the start
         self.assert_sink(sum)
+        self.await_bookmarks()
         self.ctl("job", "deploy", self.job("count"), "--reprocess")
-        self.purge_before_last_subject(40)
+        self.orders.client.api("STREAM.PURGE.ORDERS")
         self.orders.send(40)
         self.assert_sink(len)
         self.assertIn("--accept-partial",

@@ -1,5 +1,7 @@
 #include "ui/views/streams_view.h"
 
+#include "engine/common/model/finding_codes.h"
+#include "ui/bridge/diagnosis_texts.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"
@@ -7,8 +9,6 @@
 #include "ui/widgets/empty_label.h"
 #include "ui/widgets/figure_list.h"
 #include "ui/widgets/plain_table.h"
-#include "ui/bridge/diagnosis_texts.h"
-#include "engine/common/model/finding_codes.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>
@@ -46,7 +46,9 @@ QString stateOf(const ClusterSnapshot& snapshot, bool live)
     if (!source.problem.empty()) return engineText(source.problem);
     if (source.end) return QObject::tr("ended");
     if (!live) return QObject::tr("no engine is running");
-    if (findingWith(snapshot, finding::kSinkRefusing) != nullptr && snapshot.recordsPerSecond <= 0)
+    // A refusal that the sink does not report has ended its worker.
+    if (findingWith(snapshot, finding::kSinkRefusing) != nullptr
+        && (isReadingPaused(snapshot) || snapshot.sink.problem.empty()))
         return QObject::tr("paused until the sink accepts rows");
     return isReadingPaused(snapshot) ? QObject::tr("paused while the job catches up")
                                      : QObject::tr("being read");
@@ -221,12 +223,11 @@ void StreamsView::showSource(const ClusterSnapshot& snapshot)
     const QString records = accepted > source.recordsIn && !bridge_.rewound()
                                 ? formatCount(accepted)
                                 : tr("%1 since start-up").arg(formatCount(source.recordsIn));
-    source_->setFigures(
-        {addressesOf(source), stateOf(snapshot, live), lagOf(snapshot),
-         live ? formatRate(snapshot.recordsPerSecond) : unknownText(), formatBytes(source.bytesIn),
-         records, offsetsOf(snapshot),
-         bridge_.rewound() ? QString() : shuffleOf(source.sight.shuffle), engineText(source.note),
-         formatCount(snapshot.deadLetters)});
+    source_->setFigures({addressesOf(source), stateOf(snapshot, live), lagOf(snapshot),
+                         live ? formatRate(snapshot.recordsPerSecond) : unknownText(),
+                         formatBytes(source.bytesIn), records, offsetsOf(snapshot),
+                         bridge_.rewound() ? QString() : shuffleOf(source.sight.shuffle),
+                         engineText(source.note), formatCount(snapshot.deadLetters)});
     constexpr int kSentenceMax = 800;
     acknowledgement_->setText(
         tr("Acknowledgement: %1").arg(engineText(source.acknowledgement, kSentenceMax)));
@@ -251,11 +252,9 @@ void StreamsView::showSink(const ClusterSnapshot& snapshot)
         return;
     }
     sink_->setFigures(
-        {plainText(sink.uri),
-         sinkStateOf(snapshot),
-         formatCount(sink.rows), formatBytes(sink.bytes), formatBytes(sink.pendingBytes),
-         sink.mode == SinkMode::kCommitted ? tr("when its input is committed")
-                                           : tr("immediately"),
+        {plainText(sink.uri), sinkStateOf(snapshot), formatCount(sink.rows),
+         formatBytes(sink.bytes), formatBytes(sink.pendingBytes),
+         sink.mode == SinkMode::kCommitted ? tr("when its input is committed") : tr("immediately"),
          snapshot.outputLatency.max == 0 && snapshot.outputLatency.p99 == 0
              ? unknownText()
              : tr("p50 %1, p99 %2")
