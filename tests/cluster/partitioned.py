@@ -117,14 +117,16 @@ class PartitionedTest(ClusterTest):
         to = next(one for one in self.machines
                   if one.runs() and one is not before and one.roles != "control")
         epoch = self.running()["partitions"][partition]["epoch"]
+        self.ask_to_move(partition, to.name)
+        return self.running(lambda status: status["partitions"][partition]["epoch"] > epoch)
 
+    def ask_to_move(self, partition, name):
         def is_accepted():
             """A machine that has just started is refused until its first report."""
-            done = self.leader().ctl("move-partition", partition, to.name, check=False)
+            done = self.leader().ctl("move-partition", partition, name, check=False)
             self.assertTrue(done.returncode == 0 or "is unreachable" in done.stderr, done.stderr)
             return done.returncode == 0
         self.wait_for(is_accepted)
-        return self.running(lambda status: status["partitions"][partition]["epoch"] > epoch)
 
     def lose_cluster(self):
         """Nothing but the input and the sinks is left for the next cluster."""

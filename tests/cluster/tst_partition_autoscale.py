@@ -106,7 +106,7 @@ class PartitionAutoscale(MovingTest):
                                              "--join", requested(1), "--name", "autoscale-0"])
         node.start()
         self.sized(3)
-        first.ctl("move-partition", 0, "autoscale-0")
+        self.ask_to_move(0, "autoscale-0")
         self.until(lambda status: "autoscale-0" in owners(status))
         # An overloaded host may have had an election meanwhile.
         first, second = sorted((first, second), key=lambda one: one is not self.leader())

@@ -30,7 +30,7 @@ class PlansInFaults(PartitionedTest):
 
     def test_a_frozen_machine_that_locks_a_sink_does_not_force_reprocessing(self):
         self.begin("edge", "node")
-        self.machines[0].ctl("move-partition", 0, "m1")
+        self.ask_to_move(0, "m1")
         self.running(lambda status: status["partitions"][0]["machine"] == "m1")
         frozen = self.machines[1]
         for pid in [frozen.process.pid, *worker_pids(frozen).values()]:

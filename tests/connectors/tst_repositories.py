@@ -137,7 +137,13 @@ class InAFolder(OfEveryPlace, RepositoryTest):
         self.stop(engine)
         self.place.damage(max(self.place.names(), key=lambda name: int(name.split("-")[4])))
         self.engine()
-        self.assertIn("is invalid", json.dumps(self.saved()))
+        self.saved()
+
+        def is_judged(status):
+            verified = {one["shard"] for one in status["checkpoints"]["recent"]
+                        if one["offset"] >= self.fed - 100 and one["state"] == "verified"}
+            return len(verified) == 2 or "is invalid" in json.dumps(status["events"])
+        self.assertIn("is invalid", json.dumps(self.wait_until(is_judged)["events"]))
 
     def test_records_are_applied_while_checkpoints_wait(self):
         engine = self.engine("--checkpoints", self.place.uri)
