@@ -115,6 +115,14 @@ constexpr std::array kOptimizedQueries = {
     ("SELECT b.g, count(*) AS many FROM a JOIN b ON a.v = b.v JOIN counts c ON c.k = b.k WHERE c.n "
      "% 2 = 0 AND b.g = 1 GROUP BY b.g")};
 
+constexpr const char* kStarMark = "; /* b is small */";
+// Star joins, if the planner takes `b` for a small table.
+constexpr std::array kStarQueries = {
+    ("SELECT a.k, b.g FROM a JOIN b ON a.v = b.v WHERE b.g < 2"),
+    ("SELECT a.g, c.n FROM a LEFT JOIN (SELECT v, count(*) AS n FROM b GROUP BY v) c ON c.v = a.v"),
+    ("SELECT b.g, sum(c.high) AS total FROM a LEFT JOIN b ON a.v = b.v AND b.g < 3 JOIN (SELECT k, "
+     "max(v) AS high FROM b GROUP BY k) c ON c.k = a.k GROUP BY b.g")};
+
 // By their line. Rejected lines are missing.
 using DrawnRows = std::map<Bytes, DrawnRow, std::less<>>;
 
@@ -291,7 +299,24 @@ std::string drawView(SplitMix64& random, bool windows)
         query = kAlarmQueries.at(other.below(kAlarmQueries.size()));
     else if (!windows && other.chance(120))
         query = kOptimizedQueries.at(other.below(kOptimizedQueries.size()));
+    else if (!windows && other.chance(150))
+        return withIntervals("CREATE MATERIALIZED VIEW one AS "
+                                 + std::string(kStarQueries.at(other.below(kStarQueries.size())))
+                                 + kStarMark,
+                             random);
     return withIntervals("CREATE MATERIALIZED VIEW one AS " + query + ";", random);
+}
+
+DrawnPlans planDrawn(const std::string& text)
+{
+    sql::CompileOptions options;
+    DrawnPlans plans{sql::compileSql(text, options).value(), {}};
+    options.measureTable = [](const sql::SourceTable& table) -> std::uint64_t {
+        return table.name.ends_with('b') ? 1U << 20U : 1U << 27U;
+    };
+    const bool hasSizes = text.find(kStarMark) != std::string::npos;
+    plans.running = hasSizes ? sql::compileSql(text, options).value() : plans.reference;
+    return plans;
 }
 
 bool isAlwaysEmpty(const std::string& view) { return view.find(" AS alarm ") != std::string::npos; }
@@ -363,7 +388,7 @@ RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const Simulat
     if (!shape.sink && random.chance(150))
         drawn.query += std::string(" CREATE MATERIALIZED VIEW two AS SELECT max(n) FROM ")
                        + (windows ? "panes;" : "counts;");
-    sql::Plan plan = sql::compileSql(kSimTables + drawHelpers(random) + drawn.query).value();
+    auto [reference, plan] = planDrawn(kSimTables + drawHelpers(random) + drawn.query);
     if (options.seed % 11 == 0) plan.outputs.front().isConsistent = false;
     if (shape.sink && random.chance(500)) {
         plan.outputs.front().materialized = false;
@@ -385,7 +410,8 @@ RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const Simulat
     if (sources.size() > 1) stream.path = "in/merged";
     stream.schema = sql::schemaOfPlan(plan, sources, stream.idleMs);
     stream.schema.recordBytesMax = 512;
-    addReference(drawn, plan, tablesOf(stream, plan, rows, drawn));
+    reference.outputs = plan.outputs;
+    addReference(drawn, reference, tablesOf(stream, reference, rows, drawn));
     if (options.seed % 3 == 0 && stream.idleMs == 0)
         drawn.transactionRecords = 2 + options.seed % 7;
     stream.pipeline = std::make_shared<const DrawnPipeline>(std::move(drawn));

@@ -29,6 +29,12 @@ std::string drawView(SplitMix64& random, bool windows);
 // Whether this view of drawView() is empty on every prefix of any input.
 bool isAlwaysEmpty(const std::string& view);
 std::string drawHelpers(SplitMix64& random);
+// Both have the same sources and outputs, but only the running plan may have star joins.
+struct DrawnPlans {
+    sql::Plan reference;
+    sql::Plan running;
+};
+DrawnPlans planDrawn(const std::string& text);
 // The final rows of the plan's first output.
 RowCounts referenceOf(const sql::Plan& plan, const std::vector<DrawnRow>& rows);
 

@@ -182,6 +182,7 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
         {Mutant::kCommitBeforeSinkCheck, kLostCopies},
         {Mutant::kJoinBeforeWatermark, "all,pipelines"},
         {Mutant::kOmitUnconfirmedOutputs, "all,pipelines"},
+        {Mutant::kKeepPartialIndex, "all,pipelines"},
         {Mutant::kLoseTombstone, "all,pipelines,spill"}};
     for (const auto& [bug, faults] : kFaults)
         if (bug == planted && command.faults == "all") command.faults = faults;

@@ -115,7 +115,7 @@ AccountNote explainStage(const ClusterSnapshot& snapshot, std::size_t index, Acc
             return {
                 QObject::tr(
                     "Rows from %1. A pre-aggregated row counts as the rows that it stands for. "
-                    "Copies for further windows, array elements or lookup matches: %2.")
+                    "Copies for further windows, array elements, lookup matches or buckets: %2.")
                     .arg(stageInputsText(snapshot.stages, stage), formatCount(counts.steps.added))};
         case AccountPart::kEmitted:
             if (!stage.joins) return {QObject::tr("Rows that the stage's output reflects.")};

@@ -8,6 +8,7 @@
 #include "engine/query/lookup/lookup_tables.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/stage/local_run.h"
+#include "engine/query/pipeline/star_join.h"
 #include "ui/workbench/watermark_delay.h"
 
 #include <QDateTime>
@@ -175,9 +176,7 @@ private:
             if (!job_.plan.outputs[i].retracts) appended_ += run_->changes(i).size();
         run_->forgetChanges();
         const std::uint64_t before = std::exchange(size_, run_->entries() + appended_);
-        const bool joins = std::ranges::any_of(job_.plan.stages, [](const sql::Stage& stage) {
-            return std::holds_alternative<sql::JoinOperator>(stage.operation);
-        });
+        const bool joins = std::ranges::any_of(job_.plan.stages, sql::isJoinStage);
         step_ = size_ > before + 16 * step_ ? kStepMin
                                             : std::min<std::size_t>(2 * step_, joins ? 32 : 1024);
     }

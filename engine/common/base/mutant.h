@@ -62,6 +62,7 @@ enum class Mutant : std::uint8_t {
     kSeedOldShuffles,           // a restored log keeps its positions in the old shuffles
     kPlanAvoidableLoss,         // the planner takes a partial method before a complete one
     kRestoreWithoutRewind,      // a restored job takes its new outputs for written ones
+    kKeepPartialIndex,          // a key's second row in a small table meets only unmatched facts
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
     kRaftReadsUnasked,          // a leader answers a read without asking whether it still leads
@@ -84,7 +85,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 44> kMutantNames{{
+inline constexpr std::array<MutantName, 45> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -129,6 +130,7 @@ inline constexpr std::array<MutantName, 44> kMutantNames{{
     {Mutant::kSeedOldShuffles, "seed-old-shuffles"},
     {Mutant::kPlanAvoidableLoss, "plan-avoidable-loss"},
     {Mutant::kRestoreWithoutRewind, "restore-without-rewind"},
+    {Mutant::kKeepPartialIndex, "keep-partial-index"},
 }};
 
 // In the control log's replication: found by the scripts and seeds of

@@ -8,7 +8,7 @@ fs_add_module(engine_broker_source
     SOURCES broker_source.cpp cursor_core.cpp feed.cpp feed_options.cpp feed_queue.cpp kafka_admin.cpp kafka_feed.cpp
         broker_replay.cpp feed_runner.cpp kafka_retention.cpp jetstream_queries.cpp message_decoder.cpp registry_client.cpp
         compaction_probe.cpp kafka_topic_ids.cpp tombstone_guard.cpp schema_cache.cpp
-        message_rows.cpp nats_consumer.cpp nats_feed.cpp nats_inbox.cpp broker_listing.cpp partition_times.cpp
+        message_rows.cpp nats_consumer.cpp nats_feed.cpp nats_inbox.cpp broker_listing.cpp broker_sizes.cpp partition_times.cpp
     DEPENDS fs_engine_broker fs_engine_source
     PRIVATE_DEPENDS fs_engine_env_real PkgConfig::RDKAFKA PkgConfig::NATS ${RE2_LIBRARY}
         fs_engine_encoding_messages PkgConfig::CURL)

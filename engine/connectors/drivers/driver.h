@@ -18,6 +18,7 @@ struct SourceFunctions {
     // through Env, so that they can be simulated.
     Status (*check)(const std::string& uri) = nullptr;
     Result<std::string> (*publicName)(const std::string& uri) = nullptr;
+    Result<std::uint64_t> (*measure)(const std::string& uri) = nullptr;
     // An address with the same rows whose reader leaves no state on the server.
     Result<std::string> (*previewUri)(const std::string& uri) = nullptr;
     Result<std::unique_ptr<Source>> (*open)(const std::string& uri,

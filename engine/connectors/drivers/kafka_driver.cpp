@@ -1,4 +1,5 @@
 // Kafka, through librdkafka.
+#include "engine/connectors/broker/broker_sizes.h"
 #include "engine/connectors/broker/broker_source.h"
 #include "engine/connectors/broker/feed.h"
 #include "engine/connectors/drivers/all_drivers.h"
@@ -30,6 +31,7 @@ ConnectorDriver kafkaDriver()
                               std::vector<InputTrace> traces) {
         return openBrokerReplay(uri, request, std::move(traces), {makeKafkaFeed});
     };
+    driver.source.measure = bytesOfKafkaTopics;
     driver.sink.makeStore = makeKafkaStore;
     driver.catalog = kafkaCatalog();
     return driver;

@@ -1,4 +1,5 @@
 // NATS JetStream, through the NATS C client.
+#include "engine/connectors/broker/broker_sizes.h"
 #include "engine/connectors/broker/broker_source.h"
 #include "engine/connectors/broker/feed.h"
 #include "engine/connectors/drivers/all_drivers.h"
@@ -27,6 +28,7 @@ ConnectorDriver natsDriver()
                               std::vector<InputTrace> traces) {
         return openBrokerReplay(uri, request, std::move(traces), {makeNatsFeed});
     };
+    driver.source.measure = bytesOfNatsStreams;
     driver.sink.makeStore = makeNatsStore;
     driver.catalog = natsCatalog();
     return driver;

@@ -128,6 +128,7 @@ ConnectorDriver postgresCdcDriver()
     driver.source.previewUri = [](const std::string& uri) -> Result<std::string> {
         return cdc::asPreview(uri);
     };
+    driver.source.measure = cdc::bytesOfTableAt;
     driver.source.isSameInput = isSameCdcTable;
     driver.source.open = cdc::openPostgresSource;
     driver.storeSecrets = storeCdcSecrets;

@@ -35,6 +35,14 @@ bool isSameInput(const std::string& stored, const std::string& wanted)
            && isSame(stored, wanted);
 }
 
+std::uint64_t bytesOnServer(const std::string& uri)
+{
+    const auto measure = sourceFunctionsOf(uri).measure;
+    if (measure == nullptr) return 0;
+    const Result<std::uint64_t> bytes = measure(uri);
+    return bytes.ok() ? *bytes : 0;
+}
+
 Result<SourceSample> testSource(const std::string& uri)
 {
     FS_TRY(const SourceUri parsed, parseSourceUri(uri));

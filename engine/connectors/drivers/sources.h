@@ -15,6 +15,9 @@ std::string withoutSecrets(const std::string& uri);
 // Whether a job that has read `stored` may resume from the different address `wanted`.
 bool isSameInput(const std::string& stored, const std::string& wanted);
 
+// About how many bytes a server holds for the source. 0: unknown. May block for seconds.
+std::uint64_t bytesOnServer(const std::string& uri);
+
 // Empty if the source has no rows yet, or if reading would consume them.
 struct SourceSample {
     std::string file = {};  // a file that represents the source, instead of `rows`

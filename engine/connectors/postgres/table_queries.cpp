@@ -4,6 +4,8 @@
 #include "engine/connectors/postgres/publication.h"
 #include "engine/connectors/postgres/table_address.h"
 
+#include <cstdlib>
+
 namespace foreshard::cdc {
 namespace {
 
@@ -217,6 +219,22 @@ Result<DatabaseTable> describeTableAt(const std::string& uri)
     FS_TRY_STATUS(session.open(address.server));
     FS_TRY_STATUS(checkServer(session));
     return describeTable(session, address.table);
+}
+
+Result<std::uint64_t> bytesOfTableAt(const std::string& uri)
+{
+    FS_TRY(const TableAddress address, TableAddress::parse(uri));
+    Session session;
+    FS_TRY_STATUS(session.open(address.server));
+    FS_TRY(const DatabaseTable table, describeTable(session, address.table));
+    std::string parts;
+    for (const TablePart& part : table.parts)
+        parts += (parts.empty() ? "" : ",") + std::to_string(part.oid);
+    FS_TRY_STATUS(session.rows("SET lock_timeout = '1s'"));
+    FS_TRY(const std::string bytes,
+           session.value("SELECT sum(pg_relation_size(oid)) FROM pg_class WHERE oid IN (" + parts
+                         + ")"));
+    return std::uint64_t{std::strtoull(bytes.c_str(), nullptr, 10)};
 }
 
 Status checkServer(Session& session)

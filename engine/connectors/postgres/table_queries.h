@@ -23,6 +23,8 @@ Result<DatabaseTable> readTable(Session& session, const TableLookup& lookup);
 Result<DatabaseTable> describeTable(Session& session, const std::string& name);
 // The same on a new connection, for the address of a source. Also checks the server.
 Result<DatabaseTable> describeTableAt(const std::string& uri);
+// The size of that table with all its partitions, without indexes.
+Result<std::uint64_t> bytesOfTableAt(const std::string& uri);
 // kInvalid: the server cannot stream changes.
 Status checkServer(Session& session);
 

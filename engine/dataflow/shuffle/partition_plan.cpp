@@ -5,6 +5,7 @@
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/row_batch.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 
 #include <algorithm>
@@ -92,6 +93,12 @@ std::string shuffleSummary(const Stage& sender, const ColumnList& key)
     return text;
 }
 
+std::string senderSuffix(const Stage& receiver, std::size_t side)
+{
+    if (starJoinOf(receiver) != nullptr) return "-table" + std::to_string(side);
+    return !isJoinStage(receiver) ? "-send" : side == 0 ? "-left" : "-right";
+}
+
 class PlanPartitioner {
 public:
     PlanPartitioner(const Plan& plan, std::span<const TablePartitioning> tables)
@@ -122,6 +129,7 @@ private:
     // The emitted columns that select the slot; see routeInput().
     static Distribution slotsOf(const Stage& stage)
     {
+        if (starJoinOf(stage) != nullptr) return {};
         std::vector<Distribution> sides(2);
         for (const StageInput& input : stage.inputs)
             sides[input.side] = Distribution::by(kSlotScheme, input.key);
@@ -172,14 +180,18 @@ private:
     // Returns the distribution of the stage's keys.
     Distribution add(Stage stage)
     {
-        const bool keyed = needsWholeKeys(stage);
-        std::vector<Side> sides(std::holds_alternative<JoinOperator>(stage.operation) ? 2 : 1);
+        const bool isStar = starJoinOf(stage) != nullptr;
+        const bool keyed = !isStar && needsWholeKeys(stage);
+        std::vector<Side> sides;
         for (StageInput& input : std::exchange(stage.inputs, {})) {
             if (!input.fromSource) input.from = places_[input.from];
+            sides.resize(std::max<std::size_t>(sides.size(), input.side + 1U));
             sides[input.side].push_back(std::move(input));
         }
         if (keyed && !byKey(sides.front()).unite(byKey(sides.back())).isKnown())
             shuffleSides(stage, sides);
+        for (std::size_t table = 1; isStar && table < sides.size(); ++table)
+            broadcast(stage, sides[table]);
         for (const Side& side : sides)
             stage.inputs.insert(stage.inputs.end(), side.begin(), side.end());
         distributions_.push_back(emittedBy(stage, sides).after(stage.steps));
@@ -237,14 +249,23 @@ private:
         sender.shuffle = std::move(key);
     }
 
+    void broadcast(const Stage& stage, Side& side)
+    {
+        if (!sendsItself(side)) addSender(stage, side);
+        Stage& sender = stages_[side.front().from];
+        sender.summary.append(sender.summary.empty() ? "" : kThen) += "send to all partitions";
+        distributions_[side.front().from] = {};
+        sender.shuffle.emplace();
+        sender.broadcasts = true;
+    }
+
     // The sender keeps the key, so that the rows of a key pass one shard and stay in order.
     void addSender(const Stage& stage, Side& side)
     {
         Stage& sender = stages_.emplace_back();
         distributions_.emplace_back();
         const StageInput& first = side.front();
-        const bool joins = std::holds_alternative<JoinOperator>(stage.operation);
-        sender.name = stage.name + (!joins ? "-send" : first.side == 0 ? "-left" : "-right");
+        sender.name = stage.name + senderSuffix(stage, first.side);
         sender.emitted = sender.columns = first.columns;
         sender.retracts = std::ranges::any_of(side, &StageInput::retracts);
         const StageInput received{.from = stages_.size() - 1,
@@ -329,6 +350,7 @@ Plan withoutShuffles(Plan plan)
             }
         }
         if (auto* const group = std::get_if<GroupOperator>(&stage.operation)) group->merges.reset();
+        stage.broadcasts = false;
         if (std::exchange(stage.shuffle, std::nullopt))
             stage.summary = stage.summary.substr(0, stage.summary.rfind(kThen));
         plan.stages.push_back(std::move(stage));

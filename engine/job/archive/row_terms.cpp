@@ -3,6 +3,7 @@
 #include "engine/job/archive/row_deadlines.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/scalar/evaluator.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/pipeline/steps/step_chain.h"
 
 namespace foreshard {
@@ -30,12 +31,14 @@ void keepRowsIf(sql::RowBatch& rows, const std::function<bool(std::uint32_t)>& h
     if (std::erase_if(kept, std::not_fn(std::cref(holds))) > 0) rows = rows.select(kept);
 }
 
-RowTerms::RowTerms(const sql::Stage& stage, std::size_t input, const StoredRow* partner)
+RowTerms::RowTerms(const sql::Stage& stage, std::size_t input, std::span<const StoredRow> partners)
     : stage_(stage), input_(stage.inputs[input])
 {
     const std::size_t width = input_.columns.size();
     if (const auto* const join = std::get_if<sql::JoinOperator>(&stage.operation)) {
-        addJoined(*join, partner);
+        addJoined(*join, partners.empty() ? nullptr : partners.data());
+    } else if (const sql::StarJoinOperator* const star = sql::starJoinOf(stage)) {
+        addStarJoined(*star, partners);
     } else if (const auto* const group = std::get_if<sql::GroupOperator>(&stage.operation)) {
         for (const std::size_t column : input_.key)
             columns_.emplace_back(termOfColumn(input_, column));
@@ -74,6 +77,31 @@ void RowTerms::addJoined(const sql::JoinOperator& join, const StoredRow* partner
                     columns_.end());
     if (partner != nullptr && join.condition) require(*join.condition);
     columns_.resize(stage_.emitted.size());
+}
+
+void RowTerms::addStarJoined(const sql::StarJoinOperator& star, std::span<const StoredRow> partners)
+{
+    columns_.resize(stage_.emitted.size());
+    const std::size_t own = sql::firstColumnOfSide(stage_, input_.side);
+    for (std::size_t i = 0; i < input_.columns.size(); ++i)
+        columns_[own + i] = termOfColumn(input_, i);
+    for (const StoredRow& partner : partners) {
+        std::size_t column = sql::firstColumnOfSide(stage_, stage_.inputs[partner.input].side);
+        for (const sql::Column& values : partner.rows().columns)
+            columns_[column++] = literalAt(values, partner.row);
+    }
+    // A key that is known on one side of an inner join is also known on the other.
+    for (std::size_t side = 1; side <= star.tables.size(); ++side) {
+        const sql::StarTable& table = star.tables[side - 1];
+        const sql::ColumnList& key = sql::inputOfSide(stage_, side).key;
+        for (std::size_t i = 0; !table.isOuter && i < key.size(); ++i) {
+            const std::size_t fact = table.factKey[i];
+            const std::size_t other = sql::firstColumnOfSide(stage_, side) + key[i];
+            if (stage_.emitted[fact].type != stage_.emitted[other].type) continue;
+            if (!columns_[fact]) columns_[fact] = columns_[other];
+            if (!columns_[other]) columns_[other] = columns_[fact];
+        }
+    }
 }
 
 RowTerms::Term RowTerms::substitute(sql::Scalar scalar) const

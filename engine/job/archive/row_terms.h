@@ -7,8 +7,8 @@ namespace foreshard {
 
 class RowTerms {
 public:
-    // After the stage's steps. `partner` is a row of a join's other side, or null. Borrows `stage`.
-    RowTerms(const sql::Stage& stage, std::size_t input, const StoredRow* partner);
+    // After the stage's steps. `partners` are rows of a join's other sides. Borrows `stage`.
+    RowTerms(const sql::Stage& stage, std::size_t input, std::span<const StoredRow> partners);
 
     void pass(const std::vector<sql::Step>& steps);
     // Of the rows of a RowChunk, the numbers of those that yield these values, in order.
@@ -23,6 +23,7 @@ private:
     using Term = std::optional<sql::Scalar>;
 
     void addJoined(const sql::JoinOperator& join, const StoredRow* partner);
+    void addStarJoined(const sql::StarJoinOperator& star, std::span<const StoredRow> partners);
     Term substitute(sql::Scalar scalar) const;
     void require(const sql::Scalar& condition);
     bool usesBounds(const sql::Scalar& term) const;

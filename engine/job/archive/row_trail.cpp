@@ -3,6 +3,7 @@
 #include "engine/common/wire/varint.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
 
 #include <algorithm>
@@ -79,9 +80,10 @@ RowTrail::RowTrail(const sql::Stage& stage, const sql::StageFrame& frame, std::s
         return;
     }
     origins_ = {rows.origins[row]};
-    if (const auto* join = std::get_if<sql::JoinOperator>(&stage.operation)) {
+    if (sql::isJoinStage(stage)) {
         expectJoined(stage, from, rows, row);
-        if (join->isTemporal) origins_.clear();
+        const auto* const join = std::get_if<sql::JoinOperator>(&stage.operation);
+        if (join != nullptr && join->isTemporal) origins_.clear();
         return;
     }
     const bool upserts = std::holds_alternative<sql::UpsertOperator>(stage.operation);
@@ -143,8 +145,8 @@ void RowTrail::expectValue(std::size_t column, const sql::Column& values, std::s
 void RowTrail::expectJoined(const sql::Stage& stage, const sql::StageInput& from,
                             const sql::RowBatch& rows, std::size_t row)
 {
-    const sql::StageInput& left = *std::ranges::find(stage.inputs, 0, &sql::StageInput::side);
-    const std::size_t first = from.side == 0 ? 0 : left.columns.size();
+    const sql::StageInput& left = sql::inputOfSide(stage, 0);
+    const std::size_t first = sql::firstColumnOfSide(stage, from.side);
     if (first == stage.emitted.size()) {  // the right side of a semi or anti join
         for (std::size_t i = 0; i < from.key.size(); ++i)
             expectValue(left.key[i], rows.columns[from.key[i]], row);

@@ -9,6 +9,7 @@
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/pipeline/table/output_rows.h"
 
 namespace foreshard {
@@ -51,6 +52,22 @@ void addRowToHit(LocateHit& hit, const sql::Fields& fields, const sql::ColumnLis
                         + jsonCell(sql::cellOf(rows.columns[i], row, texts));
     if (known.size() < fields.size()) hit.line += " (pre-aggregated)";
     hit.line.resize(std::min(hit.line.size(), LocateHit::kLineBytes));
+}
+
+// For each key of the stage, its columns in each input. A star join has a key for every table.
+std::vector<std::vector<sql::ColumnList>> keysOfStage(const sql::Stage& stage)
+{
+    const sql::StarJoinOperator* const star = sql::starJoinOf(stage);
+    const sql::ChangeTable* const table = sql::changeTableOf(stage);
+    std::vector<std::vector<sql::ColumnList>> keys(star != nullptr ? star->tables.size() : 1);
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        for (const sql::StageInput& input : stage.inputs) {
+            sql::ColumnList& key = keys[i].emplace_back(table != nullptr ? table->key : input.key);
+            if (star != nullptr && input.side == 0) key = star->tables[i].factKey;
+            if (star != nullptr && input.side > 0 && input.side != i + 1) key.clear();
+        }
+    }
+    return keys;
 }
 
 // One row with the key's columns. Nothing: the text is no key of this input.
@@ -199,40 +216,52 @@ void StageSearch::searchFrame(const FrameEntry& entry, const std::vector<Trails>
     if (hit.verified) hits.push_back(std::move(hit));
 }
 
-Status StageSearch::findKey(const std::string& key, std::size_t hitsMax, CommandReply& reply)
+Result<std::uint64_t> StageSearch::addHitsOfKey(std::uint32_t stage,
+                                                const std::vector<sql::ColumnList>& columns,
+                                                const sql::RowBatch& key, std::size_t hitsMax,
+                                                std::vector<LocateHit>& hits)
 {
     BoxCatalog catalog = archive_.catalog();
     catalog.skipDeletedSegments();
+    Bytes packed;
+    sql::packRow(key, 0, sql::allColumns(key.columns.size()), packed);
+    const std::set<ShardId> shards = shardsOfStage(known_.assignment, stage);
+    std::uint64_t rows = 0;
+    FS_TRY_STATUS(catalog.forEachBatch({}, [&](std::span<const FrameEntry> frames) {
+        for (const FrameEntry& frame : frames) {
+            if (!shards.contains(frame.shard)) continue;
+            const auto hit = hitOfKey(frame, stage, columns, packed);
+            if (hit) rows += hit->records;
+            if (hit && hits.size() < hitsMax) hits.push_back(*hit);
+        }
+        return true;
+    }));
+    return rows;
+}
+
+Status StageSearch::findKey(const std::string& key, std::size_t hitsMax, CommandReply& reply)
+{
     std::string found;
     std::set<std::string> keys;
     for (std::uint32_t number = 1; number <= plan_.stages.size(); ++number) {
         const sql::Stage& stage = plan_.stages[number - 1];
-        sql::StageInput input = stage.inputs.front();
-        if (const sql::ChangeTable* const table = sql::changeTableOf(stage)) input.key = table->key;
-        std::string names;
-        for (const std::size_t i : input.key)
-            names.append(names.empty() ? "" : ",") += input.columns[i].name;
-        if (!names.empty()) keys.insert(names);
-        sql::ValueContext values;
-        const std::optional<sql::RowBatch> wanted = keyOfText(input, key, values);
-        if (!wanted) continue;
-        Bytes packed;
-        sql::packRow(*wanted, 0, sql::allColumns(input.key.size()), packed);
-        const std::set<ShardId> shards = shardsOfStage(known_.assignment, number);
-        std::uint64_t rows = 0;
-        FS_TRY_STATUS(catalog.forEachBatch({}, [&](std::span<const FrameEntry> frames) {
-            for (const FrameEntry& frame : frames) {
-                const auto hit =
-                    shards.contains(frame.shard) ? hitOfKey(frame, number, packed) : std::nullopt;
-                if (hit) rows += hit->records;
-                if (hit && reply.hits.size() < hitsMax) reply.hits.push_back(*hit);
-            }
-            return true;
-        }));
-        if (rows == 0) continue;
-        found += (found.empty() ? "" : "; ") + stage.name + " has " + std::to_string(rows)
-                 + (rows == 1 ? " row" : " rows") + " with this " + names
-                 + (input.key == stage.inputs.front().key ? takerOf(number, *wanted) : "");
+        for (const std::vector<sql::ColumnList>& columns : keysOfStage(stage)) {
+            sql::StageInput input = stage.inputs.front();
+            input.key = columns.front();
+            std::string names;
+            for (const std::size_t i : input.key)
+                names.append(names.empty() ? "" : ",") += input.columns[i].name;
+            if (!names.empty()) keys.insert(names);
+            sql::ValueContext values;
+            const std::optional<sql::RowBatch> wanted = keyOfText(input, key, values);
+            if (!wanted) continue;
+            FS_TRY(const std::uint64_t rows,
+                   addHitsOfKey(number, columns, *wanted, hitsMax, reply.hits));
+            if (rows == 0) continue;
+            found += (found.empty() ? "" : "; ") + stage.name + " has " + std::to_string(rows)
+                     + (rows == 1 ? " row" : " rows") + " with this " + names
+                     + (input.key == stage.inputs.front().key ? takerOf(number, *wanted) : "");
+        }
     }
     if (reply.hits.size() == hitsMax) note("only the first frames are shown");
     if (found.empty()) {
@@ -246,6 +275,7 @@ Status StageSearch::findKey(const std::string& key, std::size_t hitsMax, Command
 }
 
 std::optional<LocateHit> StageSearch::hitOfKey(const FrameEntry& entry, std::uint32_t stage,
+                                               const std::vector<sql::ColumnList>& columns,
                                                BytesView packedKey)
 {
     const sql::Stage& own = plan_.stages[stage - 1];
@@ -260,13 +290,12 @@ std::optional<LocateHit> StageSearch::hitOfKey(const FrameEntry& entry, std::uin
     hit.stage = stage;
     hit.stageName = own.name;
     const std::vector<sql::ColumnList> known = expandPartials(own, frame);
-    const sql::ChangeTable* const table = sql::changeTableOf(own);
     Bytes packed;
     for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
         const sql::StageInput& input = own.inputs[i];
-        for (std::size_t row = 0; row < frame.inputs[i].size(); ++row) {
+        for (std::size_t row = 0; row < frame.inputs[i].size() && !columns[i].empty(); ++row) {
             packed.clear();
-            sql::packRow(frame.inputs[i], row, table != nullptr ? table->key : input.key, packed);
+            sql::packRow(frame.inputs[i], row, columns[i], packed);
             if (packed == packedKey)
                 addRowToHit(hit, input.columns, known[i], frame.inputs[i], row);
         }
@@ -277,7 +306,8 @@ std::optional<LocateHit> StageSearch::hitOfKey(const FrameEntry& entry, std::uin
 std::string StageSearch::takerOf(std::uint32_t stage, sql::RowBatch key) const
 {
     const SlotRange slots = sql::slotsOfPlanStage(plan_, stage);
-    sql::assignSlots(key, sql::allColumns(key.columns.size()), slots.first, slots.last);
+    sql::routeByKey(key, plan_.stages[stage - 1], {.key = sql::allColumns(key.columns.size())},
+                    slots);
     Bytes stateKey;
     sql::beginKey(stateKey, key.slots[0], 0);
     for (const auto& [id, shard] : known_.assignment.shards)

@@ -37,8 +37,14 @@ private:
     Trails trailsInto(const sql::StageInput& input, const sql::Stage& stage);
     void searchFrame(const FrameEntry& entry, const std::vector<Trails>& wanted,
                      std::vector<LocateHit>& hits);
+    // `columns` are the key's in each input. Returns the number of rows.
+    Result<std::uint64_t> addHitsOfKey(std::uint32_t stage,
+                                       const std::vector<sql::ColumnList>& columns,
+                                       const sql::RowBatch& key, std::size_t hitsMax,
+                                       std::vector<LocateHit>& hits);
     // Nothing: the frame has no row of this key.
     std::optional<LocateHit> hitOfKey(const FrameEntry& entry, std::uint32_t stage,
+                                      const std::vector<sql::ColumnList>& columns,
                                       BytesView packedKey);
     std::string takerOf(std::uint32_t stage, sql::RowBatch key) const;
     void note(const std::string& text);

@@ -3,11 +3,13 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/job/archive/row_deadlines.h"
 #include "engine/job/archive/row_terms.h"
+#include "engine/job/archive/star_partners.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/operators/fan_out.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/stage_snapshots.h"
+#include "engine/query/pipeline/star_join.h"
 
 namespace foreshard {
 namespace {
@@ -21,6 +23,7 @@ bool keepsOrigins(const sql::Stage& stage)
 {
     if (const auto* const join = std::get_if<sql::JoinOperator>(&stage.operation))
         return join->kind == sql::JoinKind::kInner && !join->isTemporal;
+    if (sql::starJoinOf(stage) != nullptr) return true;
     if (std::holds_alternative<sql::GroupOperator>(stage.operation))
         return closingWindowOf(stage) == nullptr;
     return std::holds_alternative<sql::PassOperator>(stage.operation)
@@ -111,16 +114,16 @@ public:
             keepRowsIf(rows, [&](std::uint32_t row) {
                 return byOrigin ? rows.origins[row] == origins.front() : rows.retracts[row] == 0;
             });
-            return termsOf(input, nullptr).matching(std::move(rows), wanted_);
+            return termsOf(input, {}).matching(std::move(rows), wanted_);
         };
         FS_TRY_STATUS(find(select, !byOrigin));
         if (!row_) return std::move(found_);
-        if (!byOrigin && !partner_ && testsOf(*row_) == 0
+        if (!byOrigin && partners_.empty() && testsOf(*row_) == 0
             && !stage_.inputs[row_->input].key.empty())
             found_.notes.emplace_back(
                 "the query drops the key that identifies the row, so the path may be that of "
                 "another key");
-        if (join_ != nullptr) found_.steps.front().alike = 0;
+        if (sql::isJoinStage(stage_)) found_.steps.front().alike = 0;
         addCause(*row_);
         return std::move(found_);
     }
@@ -137,27 +140,29 @@ public:
     }
 
 private:
-    RowTerms termsOf(std::size_t input, const StoredRow* partner) const
+    RowTerms termsOf(std::size_t input, std::span<const StoredRow> partners) const
     {
-        RowTerms terms(stage_, input, partner);
+        RowTerms terms(stage_, input, partners);
         terms.pass(laterSteps_);
         return terms;
     }
     std::size_t testsOf(const StoredRow& row) const
     {
-        return termsOf(row.input, nullptr).testsFor(wanted_);
+        return termsOf(row.input, {}).testsFor(wanted_);
     }
 
-    // Sets row_ and partner_, and adds the step.
+    // Sets row_ and partners_, and adds the step.
     Status find(const Select& select, bool countsAll)
     {
         std::vector<StoredRow> candidates;
-        std::uint64_t alike = 0;
+        constexpr std::uint64_t kCopiesMax = sql::StarJoinOperator::kBucketsMax;
+        std::uint64_t alike = 0;  // times kCopiesMax, so that all copies of a row count as one
         const auto visit = [&](const SharedChunk& chunk) {
             for (std::uint32_t input = 0; input < chunk->inputs.size(); ++input) {
                 const RowNumbers rows = select(chunk, input);
                 alike += sql::representedRows(stage_, stage_.inputs[input],
-                                              chunk->inputs[input].rows.select(rows));
+                                              chunk->inputs[input].rows.select(rows))
+                         * kCopiesMax / sql::copiesOfInput(stage_, stage_.inputs[input]);
                 if (std::ranges::count(candidates, input, &StoredRow::input) > 0) continue;
                 for (std::size_t i = 0; i < std::min(rows.size(), kJoinCandidatesMax); ++i)
                     candidates.push_back({chunk, input, rows[rows.size() - 1 - i]});
@@ -176,7 +181,28 @@ private:
         };
         if (join_ != nullptr && join_->kind != sql::JoinKind::kAnti)
             FS_TRY_STATUS(stored_.scan(lacksPartner));
-        addStep().alike = countsAll ? alike : 0;
+        if (sql::starJoinOf(stage_) != nullptr) FS_TRY_STATUS(findInStar(candidates));
+        addStep().alike = countsAll ? alike / kCopiesMax : 0;
+        return {};
+    }
+
+    // Each candidate takes a scan for every table, so only the first ones are tried.
+    Status findInStar(std::span<const StoredRow> candidates)
+    {
+        constexpr std::size_t kTriedMax = 4;
+        const auto fitting = [this](std::uint32_t input, sql::RowBatch rows,
+                                    std::span<const StoredRow> found) {
+            return termsOf(input, found).matching(std::move(rows), wanted_);
+        };
+        lacksPartner_ = true;
+        for (const StoredRow& row : candidates.first(std::min(candidates.size(), kTriedMax))) {
+            FS_TRY(StarPartners partners, findStarPartners(stage_, row, stored_, fitting));
+            if (!partners.isComplete) continue;
+            row_ = row;
+            partners_ = std::move(partners.rows);
+            lacksPartner_ = false;
+            break;
+        }
         return {};
     }
 
@@ -209,10 +235,10 @@ private:
             RowNumbers rows;
             for (other.row = 0; other.row < other.rows().size(); ++other.row)
                 if (mayJoin(row, other) && !haveMissed(row, other)) rows.push_back(other.row);
-            rows = termsOf(other.input, &row).matching(other.rows().select(rows), wanted_);
+            rows = termsOf(other.input, {&row, 1}).matching(other.rows().select(rows), wanted_);
             if (rows.empty()) continue;
             row_ = row;
-            partner_ = {chunk, other.input, rows.back()};
+            partners_ = {{chunk, other.input, rows.back()}};
             return true;
         }
         return false;
@@ -220,13 +246,14 @@ private:
 
     RowFate fateOf(const RowDeadlines::Times& times) const
     {
-        if (partner_ && !join_->isTemporal) return RowFate::kPassed;
+        if (lacksPartner_) return RowFate::kNoPartner;
+        if (join_ != nullptr && !partners_.empty() && !join_->isTemporal) return RowFate::kPassed;
         if (times.isLate) return RowFate::kLate;
         const bool isEmitted = scope_.inquiry.kind == InquiryKind::kCause;
         if (!isEmitted && sql::holdsRowsByTime(stage_)
             && times.firstOutputMs > stored_.watermarkMs())
             return RowFate::kWaiting;
-        if (join_ == nullptr || partner_ || join_->kind == sql::JoinKind::kFull)
+        if (join_ == nullptr || !partners_.empty() || join_->kind == sql::JoinKind::kFull)
             return RowFate::kPassed;
         const bool isKept =
             stage_.inputs[row_->input].side == 0
@@ -237,25 +264,27 @@ private:
 
     TraceStep& addStep()
     {
-        const StoredRow& last = partner_ && partner_->batch() > row_->batch() ? *partner_ : *row_;
+        std::vector<StoredRow> joined = {*row_};
+        joined.insert(joined.end(), partners_.begin(), partners_.end());
+        const StoredRow last = std::ranges::max(joined, {}, &StoredRow::batch);
         TraceStep& step = found_.steps.emplace_back(
             scope_.stepAt(last.chunk->entries[last.frame()], last.chunk->frames[last.frame()]));
         const RowDeadlines::Times times = RowDeadlines(stage_).of(*row_);
         step.stage = number_;
         step.fate = fateOf(times);
         step.dueMs = times.firstOutputMs;
-        step.rows = {row_->text(stage_)};
+        std::ranges::sort(joined, {}, &StoredRow::input);
+        for (const StoredRow& row : joined)
+            step.rows.push_back(row.text(stage_));
         if (stage_.output) {
-            const RowTerms terms = termsOf(row_->input, partner_ ? &*partner_ : nullptr);
+            const RowTerms terms = termsOf(row_->input, partners_);
             const auto values = wanted_.empty() ? terms.valuesOf(row_->alone()) : wanted_;
             if (values)
                 step.output = namedValues(scope_.plan.outputs[*stage_.output].columns, *values);
         }
-        found_.rank = partner_ ? wanted_.size() + 1 : testsOf(*row_);
-        if (!partner_) return step;
-        step.rows.push_back(partner_->text(stage_));
-        if (partner_->input < row_->input) std::ranges::reverse(step.rows);
-        addCause(*partner_);
+        found_.rank = partners_.empty() ? testsOf(*row_) : wanted_.size() + 1;
+        for (const StoredRow& partner : partners_)
+            addCause(partner);
         return step;
     }
 
@@ -280,11 +309,13 @@ private:
         const bool byOrigin = keepsOrigins(stage_);
         const StoredRow row =
             group != nullptr && byOrigin ? lastOfGroup(stage_, *group, *row_) : *row_;
-        const RowTerms emitted = termsOf(row.input, partner_ ? &*partner_ : nullptr);
+        const RowTerms emitted = termsOf(row.input, partners_);
         if (stage_.output) return emitted.valuesOf(row.alone()).has_value();
         Inquiry lead{.kind = InquiryKind::kEffect,
                      .partition = stage_.shuffle ? kNoPartition : scope_.inquiry.partition};
-        if (byOrigin) lead.origins = {row.origin(), partner_.value_or(row).origin()};
+        if (byOrigin) lead.origins = {row.origin()};
+        for (std::size_t i = 0; byOrigin && i < partners_.size(); ++i)
+            lead.origins.push_back(partners_[i].origin());
         const std::size_t before = found_.leads.size();
         for (const sql::Stage& reader : scope_.plan.stages) {
             ++lead.stage;
@@ -310,7 +341,8 @@ private:
     std::vector<sql::Step> laterSteps_;
     std::vector<std::string> wanted_;
     std::optional<StoredRow> row_;
-    std::optional<StoredRow> partner_;
+    std::vector<StoredRow> partners_;
+    bool lacksPartner_ = false;  // in a star join
 };
 
 sql::ColumnList searchedColumns(const sql::Stage& stage, const sql::StageInput& input, bool ofKey)

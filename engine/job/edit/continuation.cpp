@@ -1,6 +1,7 @@
 #include "engine/job/edit/continuation.h"
 
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/star_join.h"
 
 #include <algorithm>
 
@@ -68,8 +69,7 @@ bool readsSharedJoin(const Plan& plan, const StageInput& input)
         readers += std::ranges::count_if(stage.inputs, [&input](const StageInput& one) {
             return !one.fromSource && one.from == input.from;
         });
-    return std::holds_alternative<JoinOperator>(from.operation) && !from.reason.empty()
-           && readers > 1;
+    return isJoinStage(from) && !from.reason.empty() && readers > 1;
 }
 
 }  // namespace

@@ -19,7 +19,7 @@
 namespace foreshard {
 namespace {
 
-// Stage 0 needs only one of its slots, and the rest suffices for the highest number of stages.
+// Added stages take the slots of stage 0, which needs only one. A star join needs two per bucket.
 constexpr std::uint32_t kAddedStageSlots = 1024;
 constexpr std::uint32_t kAddedStageSlotsMin = 32;
 

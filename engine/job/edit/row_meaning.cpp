@@ -183,6 +183,7 @@ RowMeaning RowMeanings::emittedBy(const Stage& stage, const std::vector<RowMeani
         return inputs.front();
     const RowMeaning left = ofSide(stage, inputs, 0);
     const RowMeaning right = ofSide(stage, inputs, 1);
+    ColumnList sides = {left.rows, right.rows};
     ColumnList columns = left.columns;
     const auto append = [&columns](const ColumnList& more) {
         columns.insert(columns.end(), more.begin(), more.end());
@@ -213,6 +214,16 @@ RowMeaning RowMeanings::emittedBy(const Stage& stage, const std::vector<RowMeani
                                   if (join.deletedAt)
                                       join.deletedAt = right.columns.at(*join.deletedAt);
                               },
+                              [&](StarJoinOperator& star) {
+                                  std::uint8_t side = 0;
+                                  for (StarTable& table : star.tables) {
+                                      const RowMeaning rows = ofSide(stage, inputs, ++side);
+                                      table.factKey = termsAt(table.factKey, left.columns);
+                                      append(rows.columns);
+                                      sides.push_back(rows.rows);
+                                  }
+                                  star.buckets = 0;
+                              },
                               [&](TopOperator& top) {
                                   orderByTerms(top.order, columns);
                                   if (std::exchange(top.emitsRank, false))
@@ -232,7 +243,7 @@ RowMeaning RowMeanings::emittedBy(const Stage& stage, const std::vector<RowMeani
     Operator operation = stage.operation;
     std::visit(describe, operation);
     columns.resize(stage.emitted.size());
-    return {term(labelOfOperator(operation, stage.ttlMs), {left.rows, right.rows}), {}, columns};
+    return {term(labelOfOperator(operation, stage.ttlMs), sides), {}, columns};
 }
 
 std::vector<RowMeaning> RowMeanings::ofStages(const Plan& plan)

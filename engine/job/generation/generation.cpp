@@ -92,14 +92,14 @@ Status checkShards(const SavedPartition& saved)
 }
 
 // They are older than the rows in the state.
-Status addRowFiles(const SavedPartition& saved, const KeyedState& state, std::uint32_t stage,
-                   StateDivision& division)
+Status addRowFiles(const SavedPartition& saved, const KeyedState& state, std::size_t partition,
+                   std::uint32_t stage, StateDivision& division)
 {
     for (const SpilledRows& rows : state.finalRows().spilled()) {
         FS_TRY(const Bytes file, readRowFile(saved.disk(), saved.data(), rows.file));
         KeyedState part(state.keyed());
         FS_TRY_STATUS(part.load(file, inSlots(rows.slots)));
-        FS_TRY_STATUS(division.add(stage, part));
+        FS_TRY_STATUS(division.add(partition, stage, part));
     }
     return {};
 }
@@ -194,8 +194,8 @@ private:
         if (job.routeOf(shard.stage).to == OutputRoute::To::kEdge && shard.outputN > passed)
             return Error{Errc::kBusy, "rows are between two stages: the run did not stop cleanly"}
                 .withAdvice("start it once more, and stop it with SIGTERM");
-        FS_TRY_STATUS(addRowFiles(saved, state, shard.stage, division));
-        FS_TRY_STATUS(division.add(shard.stage, state));
+        FS_TRY_STATUS(addRowFiles(saved, state, partition, shard.stage, division));
+        FS_TRY_STATUS(division.add(partition, shard.stage, state));
         return shard;
     }
 

@@ -1,14 +1,31 @@
 #include "engine/job/generation/state_division.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/query/pipeline/operators/fact_log.h"
 #include "engine/query/pipeline/operators/idle_keys.h"
 #include "engine/query/pipeline/stage/expiry_queues.h"
 #include "engine/query/pipeline/stage/stage_tags.h"
+#include "engine/query/pipeline/star_join.h"
 
 #include <algorithm>
 
 namespace foreshard {
 namespace {
+
+constexpr std::size_t kFixedBytes = 2 * sizeof(std::int64_t);  // the timer and the word
+
+std::int64_t wordOf(const KeyStateView& value)
+{
+    return loadNumber<std::int64_t>(value.fixed + sizeof(std::int64_t));
+}
+
+Bytes fixedWithoutTimer(std::int64_t word)
+{
+    Bytes fixed;
+    appendNumber(fixed, std::int64_t{kNeverMs});
+    appendNumber(fixed, word);
+    return fixed;
+}
 
 SlotRange slotsOf(const StateDivision::Stages& stages, std::size_t stage)
 {
@@ -130,16 +147,39 @@ Result<StateDivision::Place> StateDivision::placeOf(std::size_t stage, BytesView
     return Place{partitionOfHash(hash, shards_.size()), row.slots[0]};
 }
 
-Status StateDivision::addEntry(std::size_t stage, BytesView key, const KeyStateView& value)
+// Every partition has the same tables. Facts, and the view's rows of them, stay in their bucket.
+void StateDivision::addStarEntry(std::size_t partition, std::size_t stage, BytesView key,
+                                 const KeyStateView& value)
 {
-    constexpr std::size_t kFixedBytes = 2 * sizeof(std::int64_t);  // the timer and the word
+    const sql::StarJoinOperator& star = *sql::starJoinOf(plan_->stages[stage]);
+    const std::uint32_t bucket =
+        sql::bucketOfSlot(star, slotOfPrefix(key), slotsOf(before_, stage));
+    const Place place{partition % shards_.size(),
+                      sql::slotOfBucket(star, bucket, slotsOf(after_, stage))};
+    const std::uint8_t tag = sql::tagOfKey(key);
+    const Bytes moved = withSlot(key, place.slot);
+    if (tag == sql::kViewTag) viewCopies_[place.partition][moved] += wordOf(value);
+    if (tag == sql::kFactPageTag)
+        facts_.addPage({place.partition, place.slot, star.tables.size()}, value.rest);
+    if (partition > 0 || !sql::isTagOfTableRows(tag)) return;
+    for (std::size_t to = 0; to < shards_.size(); ++to)
+        put({to, place.slot}, moved, {value.fixed, kFixedBytes}, value.rest);
+}
+
+Status StateDivision::addEntry(std::size_t partition, std::size_t stage, BytesView key,
+                               const KeyStateView& value)
+{
     const std::uint8_t tag = sql::tagOfKey(key);
     if (tag == sql::kExpiryQueueTag || tag == sql::kExpiryQueueTag + 1) return {};
     if (tag > sql::kViewTag && tag != sql::kExpiryTag)
         return Error{Errc::kBusy, "the job was saved during a large output"}.withAdvice(
             "let it catch up, and save it again");
+    if (sql::starJoinOf(plan_->stages[stage]) != nullptr) {
+        addStarEntry(partition, stage, key, value);
+        return {};
+    }
     FS_TRY(const Place place, placeOf(stage, key));
-    const auto word = loadNumber<std::int64_t>(value.fixed + sizeof(std::int64_t));
+    const std::int64_t word = wordOf(value);
     if (tag == sql::kExpiryTag)
         shardAt(place).expiries.emplace_back(withSlot(key, place.slot), word);
     if (tag == sql::kViewTag)
@@ -157,7 +197,7 @@ void StateDivision::addWaiting(std::size_t stage, const KeyedState& state)
         static_cast<std::int64_t>(counts.held - counts.released);
 }
 
-Status StateDivision::add(std::uint32_t stage, const KeyedState& state)
+Status StateDivision::add(std::size_t partition, std::uint32_t stage, const KeyedState& state)
 {
     if (plan_ == nullptr) {
         addRecords(state);
@@ -172,7 +212,7 @@ Status StateDivision::add(std::uint32_t stage, const KeyedState& state)
         if (!status.ok() || state.keyed().isSpent(value)) return;
         // A stage that only sends has no entries, except those of a large output.
         FS_CHECK(original < keys_.size() || sql::tagOfKey(key) > sql::kViewTag);
-        status = addEntry(original, key, value);
+        status = addEntry(partition, original, key, value);
     });
     // The rows of an append-only view are never looked up, so they may lie anywhere.
     state.finalRows().forEach([&](const FinalRows::Row& row) {
@@ -189,13 +229,14 @@ Status StateDivision::addOperatorState(std::size_t stage, const KeyedState& stat
     Status status;
     state.forEach([&](BytesView key, const KeyStateView& value) {
         if (status.ok() && !state.keyed().isSpent(value) && sql::tagOfKey(key) != sql::kViewTag)
-            status = addEntry(stage, key, value);
+            status = addEntry(0, stage, key, value);
     });
     return status;
 }
 
 void StateDivision::merge(StateDivision other)
 {
+    facts_.merge(std::move(other.facts_));
     for (std::size_t partition = 0; partition < shards_.size(); ++partition) {
         // Leaves the keys that both have.
         viewCopies_[partition].merge(other.viewCopies_[partition]);
@@ -215,13 +256,13 @@ void StateDivision::merge(StateDivision other)
 
 std::vector<std::vector<StateDivision::Shard>> StateDivision::finish() &&
 {
+    std::move(facts_).finish(
+        [this](const FactDivision::Bucket& to, BytesView key, std::int64_t word, BytesView bytes) {
+            put({to.partition, to.slot}, key, fixedWithoutTimer(word), bytes);
+        });
     for (std::size_t partition = 0; partition < shards_.size(); ++partition) {
-        for (const auto& [key, copies] : std::exchange(viewCopies_[partition], {})) {
-            Bytes fixed;
-            appendNumber(fixed, std::int64_t{kNeverMs});
-            appendNumber(fixed, copies);
-            put({partition, slotOfPrefix(key)}, key, fixed, {});
-        }
+        for (const auto& [key, copies] : std::exchange(viewCopies_[partition], {}))
+            put({partition, slotOfPrefix(key)}, key, fixedWithoutTimer(copies), {});
         for (Shard& shard : shards_[partition]) {
             shard.state.emplace_back(std::exchange(shard.open, {}));
             if (!shard.expiries.empty()) addExpiryQueues(shard);

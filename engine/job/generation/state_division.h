@@ -3,6 +3,7 @@
 // of partitions. Shuffles add stages, which changes every slot, so the keys of a pipeline are
 // hashed again. Holds all of the state in memory. Pure.
 #include "engine/dataflow/shuffle/partition_plan.h"
+#include "engine/job/generation/fact_division.h"
 #include "engine/query/state/keyed_state.h"
 
 #include <unordered_map>
@@ -31,8 +32,8 @@ public:
     StateDivision(const sql::Plan* plan, Stages before, Stages after, std::uint32_t partitions,
                   const std::vector<ShardAssignment>& shards);
 
-    // `stage` counts in the old plan. kUnsupported names what cannot be divided.
-    Status add(std::uint32_t stage, const KeyedState& state);
+    // `partition` and `stage` are the old ones. kUnsupported names what cannot be divided.
+    Status add(std::size_t partition, std::uint32_t stage, const KeyedState& state);
     // The same without the rows of a view. `stage` is an index into the unpartitioned plan.
     Status addOperatorState(std::size_t stage, const KeyedState& state);
     // REQUIRES: `other` was constructed with the same arguments.
@@ -48,7 +49,10 @@ private:
 
     void addRecords(const KeyedState& state);
     void addWaiting(std::size_t stage, const KeyedState& state);
-    Status addEntry(std::size_t stage, BytesView key, const KeyStateView& value);
+    Status addEntry(std::size_t partition, std::size_t stage, BytesView key,
+                    const KeyStateView& value);
+    void addStarEntry(std::size_t partition, std::size_t stage, BytesView key,
+                      const KeyStateView& value);
     Result<Place> placeOf(std::size_t stage, BytesView key) const;
     void addRow(Place place, const FinalRows::Row& row);
     void put(Place place, BytesView key, BytesView fixed, BytesView rest);
@@ -62,6 +66,7 @@ private:
     std::vector<std::vector<Shard>> shards_;
     // By partition. Equal rows of a view may come from several shards.
     std::vector<std::unordered_map<Bytes, std::int64_t>> viewCopies_;
+    FactDivision facts_;
 };
 
 }  // namespace foreshard

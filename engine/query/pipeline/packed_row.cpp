@@ -95,6 +95,29 @@ void unpackRow(BytesView& packed, std::span<Column> columns)
     packed = reader.rest();
 }
 
+void unpackCopiedRows(std::span<BytesView> packed, std::span<Column> columns, ByteArena& texts)
+{
+    const auto take = [packed](std::size_t row, std::size_t bytes) {
+        FS_CHECK(bytes <= packed[row].size());
+        packed[row].remove_prefix(bytes);
+        return packed[row].data() - bytes;
+    };
+    const auto takeCell = [&take](std::size_t row) {
+        return loadNumber<std::int64_t>(take(row, sizeof(kNullCell)));
+    };
+    const auto takeText = [&](std::size_t row) -> BytesView {
+        const auto length = loadNumber<std::uint32_t>(take(row, sizeof(kNullLength)));
+        if (length == kNullLength) return kNullText;
+        if (length == 0) return kZeroLengthText;
+        char* const copy = texts.allocate(length);
+        return {copy, copyShort(copy, {take(row, length), length})};
+    };
+    for (Column& column : columns)
+        for (std::size_t row = 0; row < packed.size(); ++row)
+            column.type.isText() ? column.texts.push_back(takeText(row))
+                                 : column.cells.push_back(takeCell(row));
+}
+
 std::vector<std::uint64_t> hashRows(const RowBatch& batch, const ColumnList& key)
 {
     std::vector<std::uint64_t> hashes(batch.size());

@@ -1,5 +1,6 @@
 #pragma once
 // Single rows as bytes, for keys and state. Equal values have equal bytes; see FORMAT.md.
+#include "engine/common/base/byte_arena.h"
 #include "engine/common/model/key_hash.h"
 #include "engine/query/pipeline/row_batch.h"
 
@@ -23,6 +24,8 @@ void packRow(const RowBatch& batch, std::size_t row, std::span<const std::size_t
 // Takes one cell for each column from the front of `packed`. Texts point into `packed`.
 // REQUIRES: packRow() wrote cells of these types.
 void unpackRow(BytesView& packed, std::span<Column> columns);
+// The same for many rows, whose texts are copied into `texts`.
+void unpackCopiedRows(std::span<BytesView> packed, std::span<Column> columns, ByteArena& texts);
 
 // All rows of a batch as packRow() writes them, each after `headBytes` undefined bytes.
 class PackedRows {

@@ -138,8 +138,22 @@ struct WatermarkOperator {};
 // Follows a lookup for rows that are retracted. The key is the row before the lookup, and a
 // retraction gets the values that its insertion had.
 struct RecallOperator {};
+struct StarTable {
+    ColumnList factKey;    // the columns of side 0 that must equal the table's key
+    bool isOuter = false;  // a fact without a match gets NULLs
+};
+// Joins the facts of side 0, which never retract, with the table of each further side. Emits the
+// columns of all sides. The key of side 0 is that for the divided table; see star_join.h.
+struct StarJoinOperator {
+    static constexpr std::size_t kTablesMax = 16;
+    static constexpr std::uint32_t kBucketsMax = 16;
+    std::vector<StarTable> tables = {};
+    std::size_t divided = 0;  // index into `tables`
+    std::uint32_t buckets = 1;
+};
 using Operator = std::variant<PassOperator, GroupOperator, JoinOperator, TopOperator, OverOperator,
-                              UpsertOperator, ClockOperator, WatermarkOperator, RecallOperator>;
+                              UpsertOperator, ClockOperator, WatermarkOperator, RecallOperator,
+                              StarJoinOperator>;
 
 enum class Envelope : std::uint8_t {
     kNone,
@@ -174,7 +188,7 @@ struct SourceTable {
     std::optional<Scalar> time = {};
     ColumnList metadata = {};  // fields of the message or of the event, and not of the row
     bool isInferred = false;   // a value that its column's type would change is rejected
-    std::uint64_t bytes = 0;   // the size by which joins were ordered; 0: none
+    std::uint64_t bytes = 0;   // the size by which joins were planned; 0: none
 };
 
 enum class Clock : std::uint8_t {
@@ -221,6 +235,7 @@ struct Stage {
     // The stage has the state and the outputs per frame of plan version 7; see FORMAT.md.
     bool isRevised = false;
     std::string reason = {};  // why the stage differs from the written query; empty: it does not
+    bool broadcasts = false;  // with a shuffle without columns: every partition gets each row
 };
 
 struct Output {

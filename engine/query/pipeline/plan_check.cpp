@@ -6,6 +6,7 @@
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/row_batch.h"
+#include "engine/query/pipeline/star_join.h"
 
 #include <algorithm>
 #include <utility>
@@ -250,10 +251,39 @@ CheckedRow clockedRow(const ClockOperator& clock, const StageInput& input)
                  extended(row, kindsOf(clock.tests)));
 }
 
-CheckedRow emittedRow(const Operator& operation, const StageInput& left, const StageInput* right)
+// One input of each side.
+using Sides = std::vector<const StageInput*>;
+
+CheckedRow starRow(const StarJoinOperator& star, const Sides& sides)
 {
+    const RowKinds facts = kindsOf(sides.front()->columns);
+    if (star.divided >= star.tables.size() || star.buckets == 0
+        || star.buckets > StarJoinOperator::kBucketsMax
+        || sides.front()->key != star.tables[star.divided].factKey)
+        return {};
+    RowKinds all = facts;
+    for (std::size_t i = 0; i < star.tables.size(); ++i) {
+        const ColumnList& factKey = star.tables[i].factKey;
+        const StageInput& table = *sides[i + 1];
+        if (factKey.empty() || factKey.size() != table.key.size() || !fitsRow(factKey, facts))
+            return {};
+        all = extended(all, kindsOf(table.columns));
+    }
+    return all;
+}
+
+std::size_t sideCountOf(const Operator& operation)
+{
+    if (const auto* const star = std::get_if<StarJoinOperator>(&operation))
+        return std::min(star->tables.size(), StarJoinOperator::kTablesMax) + 1;
+    return std::holds_alternative<JoinOperator>(operation) ? 2 : 1;
+}
+
+CheckedRow emittedRow(const Operator& operation, const Sides& sides)
+{
+    if (std::ranges::count(sides, nullptr) > 0) return {};
+    const StageInput& left = *sides.front();
     const RowKinds row = kindsOf(left.columns);
-    if (std::holds_alternative<JoinOperator>(operation) != (right != nullptr)) return {};
     return std::visit(
         Overloaded{[&](const PassOperator&) { return CheckedRow(row); },
                    [&](const UpsertOperator& one) { return upsertedRow(one, left); },
@@ -265,7 +295,10 @@ CheckedRow emittedRow(const Operator& operation, const StageInput& left, const S
                        return rowIf(!row.empty() && row.back() == TypeKind::kBigint, row);
                    },
                    [&](const GroupOperator& one) { return groupedRow(one, left); },
-                   [&](const JoinOperator& one) { return joinedRow(one, left, *right); },
+                   [&](const JoinOperator& one) { return joinedRow(one, left, *sides[1]); },
+                   [&](const StarJoinOperator& one) {
+                       return one.tables.size() < sides.size() ? starRow(one, sides) : CheckedRow();
+                   },
                    [&](const TopOperator& one) {
                        return rowIf(fitsRow(one.order, row),
                                     one.emitsRank ? extended(row, {TypeKind::kBigint}) : row);
@@ -289,10 +322,14 @@ const char* problemOfStage(const Plan& plan, std::size_t index)
 {
     const Stage& stage = plan.stages[index];
     const SlotRange slots = slotsOfPlanStage(plan, index + 1);
-    if (slots.first >= slots.last || slots.last > kSlotCount) return "the slots are out of range";
-    std::array<const StageInput*, 2> sides{};
+    const StarJoinOperator* const star = starJoinOf(stage);
+    if (slots.first >= slots.last || slots.last > kSlotCount
+        || (star != nullptr && (slots.last - slots.first) / 2 < star->buckets))
+        return "the slots are out of range";
+    Sides sides(sideCountOf(stage.operation));
     for (const StageInput& input : stage.inputs) {
-        if (input.from >= (input.fromSource ? plan.sources.size() : index) || input.side > 1
+        if (input.from >= (input.fromSource ? plan.sources.size() : index)
+            || input.side >= sides.size()
             || (input.isSeed && (!input.fromSource || input.timeColumn))
             || (!input.fromSource && plan.stages[input.from].output))
             return "an input does not exist";
@@ -307,8 +344,8 @@ const char* problemOfStage(const Plan& plan, std::size_t index)
         if (!isBoundedMs(input.delayMs)) return "a watermark delay is out of range";
     }
     if (stage.ttlMs < 0 || stage.ttlMs > kSpanMaxMs) return "the time to live is out of range";
-    if (sides[0] == nullptr
-        || emittedRow(stage.operation, *sides[0], sides[1]) != kindsOf(stage.emitted))
+    if (emittedRow(stage.operation, sides) != kindsOf(stage.emitted)
+        || (star != nullptr && stage.ttlMs != 0))
         return "the operator does not match its columns";
     if (!stepsFit(stage.emitted, stage.steps, stage.columns)
         || (changeTableOf(stage) != nullptr && !stage.steps.empty()))

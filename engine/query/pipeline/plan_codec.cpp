@@ -3,6 +3,7 @@
 #include "engine/common/model/cell.h"
 #include "engine/common/model/job.h"
 #include "engine/query/pipeline/plan_check.h"
+#include "engine/query/pipeline/star_join.h"
 
 #include <algorithm>
 #include <charconv>
@@ -11,7 +12,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 10;
+constexpr std::int64_t kPlanVersion = 11;
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -260,6 +261,18 @@ void transfer(PlanStream& stream, JoinOperator& value)
     transferSince9(stream, corrects, corrects);
 }
 
+void transfer(PlanStream& stream, StarTable& value)
+{
+    auto& [factKey, isOuter] = value;
+    transferAll(stream, factKey, isOuter);
+}
+
+void transfer(PlanStream& stream, StarJoinOperator& value)
+{
+    auto& [tables, divided, buckets] = value;
+    transferAll(stream, tables, divided, buckets);
+}
+
 void transfer(PlanStream& stream, TopOperator& value)
 {
     auto& [kind, order, limit, emitsRank, newestFirst, perWindow] = value;
@@ -326,13 +339,14 @@ void transfer(PlanStream& stream, StageInput& value)
 void transfer(PlanStream& stream, Stage& value)
 {
     auto& [name, summary, inputs, operation, emitted, steps, columns, retracts, output, shuffle,
-           ttl, isRevised, reason] = value;
+           ttl, isRevised, reason, broadcasts] = value;
     transferAll(stream, name, summary, inputs, operation, emitted, steps, columns, retracts,
                 output);
     if (stream.version >= 2) transfer(stream, shuffle);
     transferSince6(stream, ttl != 0, ttl);
     if (stream.version >= 7) transfer(stream, isRevised);
     if (stream.version >= 10) transfer(stream, reason);
+    if (stream.version >= 11) transfer(stream, broadcasts);
 }
 
 void transfer(PlanStream& stream, Output& value)
@@ -421,6 +435,7 @@ std::string encodePlan(const Plan& plan)
         transfer(stream, copy);
         return stream;
     };
+    if (std::ranges::any_of(plan.stages, starJoinOf)) return encode(11).written;
     if (isOptimized(plan)) return encode(10).written;
     PlanStream newest = encode(9);
     if (newest.needsVersion9) return std::move(newest.written);

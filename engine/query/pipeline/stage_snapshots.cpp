@@ -1,5 +1,7 @@
 #include "engine/query/pipeline/stage_snapshots.h"
 
+#include "engine/query/pipeline/star_join.h"
+
 #include <algorithm>
 
 namespace foreshard::sql {
@@ -54,7 +56,7 @@ std::vector<StageSnapshot> stageSnapshots(const Plan& plan)
         shown.number = static_cast<std::uint32_t>(all.size());
         shown.name = stage.name;
         shown.summary = stage.summary;
-        shown.joins = std::holds_alternative<JoinOperator>(stage.operation);
+        shown.joins = isJoinStage(stage);
         shown.holdsOutput = holdsRowsByTime(stage);
         shown.countsWaiting = accountsForRows(plan);
         for (const StageInput& input : stage.inputs) {

@@ -15,6 +15,6 @@ fs_add_module(engine_sql
         bind_nested.cpp nested_types.cpp postgres_arrays.cpp
         foreign_calls.cpp foreign_comparisons.cpp place_functions.cpp
         flat_rows.cpp join_costs.cpp join_tree.cpp optimize.cpp row_estimates.cpp share_joins.cpp
-        share_subplans.cpp
+        share_subplans.cpp join_small_tables.cpp
     DEPENDS fs_engine_pipeline_operators
     PRIVATE_DEPENDS fs_engine_format nlohmann_json::nlohmann_json ${PG_QUERY_LIBRARY})

@@ -41,11 +41,13 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
     FS_TRY_STATUS(followClock(graph));
     pushFilters(graph);
     orderJoins(graph);
-    if (catalog.isOptimized && !options.keepsWrittenPlan) optimize(graph, options);
+    const bool optimizes = catalog.isOptimized && !options.keepsWrittenPlan;
+    if (optimizes) optimize(graph, options);
     FS_TRY(const ClockUse clocks, chooseOperators(graph));
     markNeededColumns(graph, clocks.eventTime || options.keepsEventTime);
     FS_TRY(Plan plan, buildStages(graph, clocks.reachMs));
     placeFunctions(plan);
+    if (optimizes) optimize(plan);
     plan.text = text;
     plan.dialect = catalog.dialect;
     return plan;

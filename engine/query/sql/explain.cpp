@@ -6,6 +6,7 @@
 #include "engine/query/pipeline/row_batch.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/sql/branch.h"
 
 namespace foreshard::sql::planner {
@@ -203,6 +204,16 @@ struct Describer {
                 listText(tests)};
     }
 
+    Description operator()(const StarJoinOperator& star) const
+    {
+        std::string keys;
+        for (const StarTable& table : star.tables)
+            keys += (keys.empty() ? "" : " and ") + namesText(input.columns, table.factKey);
+        return {"join", "star join on " + keys,
+                "each fact once, in " + std::to_string(star.buckets)
+                    + " buckets, and the tables, without expiry"};
+    }
+
     Description operator()(const TopOperator& top) const
     {
         return {"top",
@@ -266,12 +277,20 @@ std::string stepsText(const std::vector<Step>& steps, Fields fields, const Field
     return text;
 }
 
+std::string roleOf(const Stage& stage, const StageInput& input)
+{
+    const StarJoinOperator* const star = starJoinOf(stage);
+    if (star == nullptr) return !isJoinStage(stage) ? "input" : input.side == 0 ? "left" : "right";
+    if (input.side == 0) return "facts";
+    return star->tables[input.side - 1U].isOuter ? "outer table" : "table";
+}
+
 std::string inputText(const Plan& plan, const Stage& stage, const StageInput& input)
 {
-    const bool joins = std::holds_alternative<JoinOperator>(stage.operation);
-    std::string text = !joins ? "  input: " : input.side == 0 ? "  left: " : "  right: ";
+    std::string text = "  " + roleOf(stage, input) + ": ";
     text += input.fromSource ? plan.sources[input.from].name : plan.stages[input.from].name;
     text += clause("; key ", namesText(input.columns, input.key));
+    if (copiesOfInput(stage, input) > 1) text += "; copied to each bucket";
     if (input.timeColumn)
         text += (input.clock == Clock::kArrival ? "; processing time " : "; time ")
                 + input.columns[*input.timeColumn].name;

@@ -1,5 +1,8 @@
 #include "engine/query/sql/optimize.h"
 
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/sql/join_small_tables.h"
+
 #include <algorithm>
 
 namespace foreshard::sql::planner {
@@ -43,20 +46,29 @@ void measureTables(Graph& graph, const CompileOptions& options)
 
 void optimize(Graph& graph, const CompileOptions& options)
 {
-    const auto isJoin = [](const Node* node) {
-        return std::holds_alternative<JoinNode>(node->operation);
+    const auto isUntimedJoin = [](const Node* node) {
+        const auto* const join = std::get_if<JoinNode>(&node->operation);
+        return join != nullptr && !join->join.isTemporal;
     };
     // Sharing comes first, because each query's filters could lead to another order.
     Graph shared = graph.copy();
     shareSubplans(shared);
     keepIfOutputsStay(graph, std::move(shared));
-    if (std::ranges::count_if(graph.sorted(), isJoin) < 2) return;
-    // A stored plan with reasons has the sizes, so that an edit makes the same choices.
-    if (countReasons(graph) > 0) measureTables(graph, options);
+    const auto joins = std::ranges::count_if(graph.sorted(), isUntimedJoin);
+    if (joins > 0) measureTables(graph, options);
+    if (joins < 2) return;
     Graph ordered = graph.copy();
-    if (countReasons(graph) == 0) measureTables(ordered, options);
     orderJoinsByCost(ordered);
     if (countReasons(ordered) > countReasons(graph)) keepIfOutputsStay(graph, std::move(ordered));
+}
+
+void optimize(Plan& plan)
+{
+    joinSmallTables(plan);
+    // A plan with reasons stores the sizes, so that an edit makes the same choices.
+    if (isOptimized(plan)) return;
+    for (SourceTable& table : plan.sources)
+        table.bytes = 0;
 }
 
 }  // namespace foreshard::sql::planner

@@ -7,5 +7,7 @@ namespace foreshard::sql::planner {
 
 // Comes between orderJoins() and chooseOperators().
 void optimize(Graph& graph, const CompileOptions& options);
+// Completes the former, once the stages exist.
+void optimize(Plan& plan);
 
 }  // namespace foreshard::sql::planner

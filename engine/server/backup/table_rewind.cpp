@@ -9,6 +9,7 @@
 #include "engine/job/edit/saved_rows.h"
 #include "engine/query/pipeline/operators/stage_operator.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/output_rows.h"
 
@@ -30,10 +31,9 @@ bool repeatsItsKeys(const sql::Plan& plan, const sql::Stage& stage)
     const bool keepsOnePerKey =
         top != nullptr && top->limit == 1 && stage.output && stage.steps.empty()
         && stage.inputs.front().key == plan.outputs[*stage.output].primaryKey;
-    const bool ignoresOrder = keepsOnePerKey
-                              || std::holds_alternative<sql::PassOperator>(stage.operation)
-                              || std::holds_alternative<sql::GroupOperator>(stage.operation)
-                              || std::holds_alternative<sql::JoinOperator>(stage.operation);
+    const bool ignoresOrder =
+        keepsOnePerKey || std::holds_alternative<sql::PassOperator>(stage.operation)
+        || std::holds_alternative<sql::GroupOperator>(stage.operation) || sql::isJoinStage(stage);
     return ignoresOrder && stage.ttlMs == 0 && std::ranges::all_of(stage.inputs, isRepeatable);
 }
 

@@ -60,6 +60,7 @@ Document pipelineJson(const sql::Plan& plan, const StreamSchema& schema)
                                       {"retracts", stage.retracts}});
         if (stage.shuffle)
             document["stages"].back()["shuffle"] = namesJson(stage.columns, *stage.shuffle);
+        if (stage.broadcasts) document["stages"].back()["broadcast"] = true;
         if (!stage.output) continue;
         const sql::Output& output = plan.outputs[*stage.output];
         document["outputs"].push_back(

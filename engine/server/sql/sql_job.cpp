@@ -162,14 +162,14 @@ Result<SqlJob> jobOfPlan(sql::Plan plan, const InferredTables& inferred,
     return job;
 }
 
-// 0 unless the table is in local files.
+// 0: unknown.
 std::uint64_t bytesOfTable(const sql::Options& options)
 {
     const Result<NamedSource> source = sql::sourceOfTable(options);
     const Result<SourceUri> uri = source.ok() ? parseSourceUri(source->uri) : source.error();
-    const bool isLocal = uri.ok() && uri->kind == SourceKind::kFile && uri->path != "-"
-                         && !uri->path.starts_with("s3://");
-    return isLocal ? bytesOfFiles(uri->path) : 0;
+    if (!uri.ok()) return 0;
+    if (uri->kind != SourceKind::kFile) return bytesOnServer(source->uri);
+    return uri->path != "-" && !uri->path.starts_with("s3://") ? bytesOfFiles(uri->path) : 0;
 }
 
 // With its catalog columns, a job also starts while its database is down.

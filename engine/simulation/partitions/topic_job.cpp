@@ -3,7 +3,6 @@
 #include "engine/common/model/job_rules.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/table/plan_schema.h"
-#include "engine/query/sql/compile.h"
 
 namespace foreshard::sim {
 namespace {
@@ -133,18 +132,19 @@ TopicJob drawSqlJob(SplitMix64& random, std::uint32_t partitions, Nanos length, 
     TopicJob job;
     job.input = input;
     const bool isPushed = input == JobInput::kProducers;
-    sql::Plan plan;
+    DrawnPlans plans;
+    const sql::Plan& plan = plans.running;
     // A job has at most one source for producers.
     while (plan.sources.empty() || (isPushed && plan.sources.size() > 1)) {
         job.text = drawView(random, random.chance(450) && !isPushed);
-        plan = sql::compileSql(kTopicTables + drawHelpers(random) + job.text).value();
+        plans = planDrawn(kTopicTables + drawHelpers(random) + job.text);
     }
     TopicProducer producer(random, job);
     std::vector<NamedSource> sources(plan.sources.size());
     for (NamedSource& source : sources)
         source.uri = producer.addTopic(partitions);
     job.schema = sql::schemaOfPlan(plan, sources);
-    job.results = job.outputs = referenceOf(plan, producer.produce(length));
+    job.results = job.outputs = referenceOf(plans.reference, producer.produce(length));
     if (plan.outputs.front().retracts) job.sinkRows = TopicJob::SinkRows::kChanges;
     return job;
 }

@@ -58,6 +58,14 @@ CREATE MATERIALIZED VIEW paid AS SELECT o.window_start, o.region, count(*) AS n
     GROUP BY o.window_start, o.window_end, o.region;
 )";
 
+constexpr const char* kStar = R"(
+CREATE TABLE sales (id BIGINT, buyer TEXT, item BIGINT) WITH (uri = 'csv:sales.csv');
+CREATE TABLE buyers (buyer TEXT, land TEXT) WITH (uri = 'csv:buyers.csv');
+CREATE TABLE items (item BIGINT, kind TEXT) WITH (uri = 'csv:items.csv');
+CREATE MATERIALIZED VIEW sold AS SELECT id, land, kind
+    FROM sales JOIN buyers USING (buyer) JOIN items USING (item);
+)";
+
 QString timeAt(int second)
 {
     return QDateTime(QDate(2024, 5, 17), QTime(10, 0), Qt::UTC)
@@ -385,6 +393,30 @@ private Q_SLOTS:
         namedChild<QPushButton>(results, "Trace row")->click();
         QVERIFY(draws(*rig.window, u"payments: PAYMENTS offset "_s)
                 && draws(*rig.window, u"View paid"_s));
+    }
+
+    void starJoin_isCountedAndTraced()
+    {
+        RowsRig rig;
+        rig.append("job.sql", kStar);
+        rig.append("buyers.csv", "buyer,land\nann,fr\nbob,de\n");
+        rig.append("items.csv", "item,kind\n1,tea\n");
+        rig.append("sales.csv", "id,buyer,item,note\n");
+        const std::string note(10'000, 'x');
+        for (int id = 0; id < 200; ++id)
+            rig.append("sales.csv", std::to_string(id) + (id == 7 ? ",bob," : ",ann,")
+                                        + (id == 9 ? "2," : "1,") + note + '\n');
+        QVERIFY(rig.startEngine());
+        // The facts, two buyers, and one item in each of 16 buckets.
+        QTRY_COMPARE_WITH_TIMEOUT(rig.account("sold"), (Counts{218, 0, 0, 0, 0, 0}),
+                                  kRowsPatienceMs);
+        const QString sources = u"buyers.csv line 3, items.csv line 2, sales.csv line 9"_s;
+        QCOMPARE(sourcesOf(rig.inquire(
+                     {InquiryKind::kResult, "sold", 0, 0, {"7", R"("de")", R"("tea")"}})),
+                 sources);
+        QCOMPARE(sourcesOf(rig.inquire({InquiryKind::kKey, "bob"})), sources);
+        const Findings unmatched = rig.inquire({InquiryKind::kKey, "9"});
+        QCOMPARE(std::ranges::count(unmatched.steps, RowFate::kNoPartner, &TraceStep::fate), 1);
     }
 
     void viewWithoutTimes_isChartedByItsLabels()

@@ -21,9 +21,13 @@ Result<std::vector<Bytes>> divideOutputs(const sql::Stage& stage,
     for (const StageOutput& output : outputs) {
         rows.clear();
         FS_TRY_STATUS(sql::decodeOutput(output.packed, output.rows, rows));
-        std::uint32_t row = 0;
-        for (const std::uint64_t hash : sql::hashRows(rows, *stage.shuffle))
-            lists[partitionOfHash(hash, partitions)].push_back(row++);
+        if (stage.broadcasts) {
+            lists.assign(partitions, sql::allRows(rows.size()));
+        } else {
+            std::uint32_t row = 0;
+            for (const std::uint64_t hash : sql::hashRows(rows, *stage.shuffle))
+                lists[partitionOfHash(hash, partitions)].push_back(row++);
+        }
         for (std::size_t to = 0; to < partitions; ++to) {
             if (lists[to].empty()) continue;
             Bytes& out = payloads[to];

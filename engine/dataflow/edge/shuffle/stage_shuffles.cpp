@@ -120,10 +120,12 @@ Status StageShuffles::poll()
     for (auto& [stage, shuffle] : shuffles_) {
         FS_TRY_STATUS(shuffle.inbox.poll());
         FS_TRY(const std::vector<StageOutput> stored, shuffle.sender.poll());
+        const std::size_t copies =
+            context_.plan.stages[stage].broadcasts ? shuffle.progress.senders.size() : 1;
         for (const StageOutput& output : stored) {
             stored_[output.shard] = output.n;
             storedBytes_ += output.packed.size();
-            shuffle.progress.rowsSent += output.rows;
+            shuffle.progress.rowsSent += copies * output.rows;
         }
         const bool isFull = context_.exchange.queue(stage).bytes >= batchBytes / 2;
         if (!shuffle.sender.wantsRound(isFull) || (!isFull && awaitsEndOfRound(stage))) continue;

@@ -15,6 +15,7 @@
 #include "engine/query/pipeline/operators/top_candidates.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/plan_layout.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/pipeline/step_growth.h"
 #include "engine/query/pipeline/steps/selection.h"
 
@@ -53,7 +54,7 @@ void routeInput(sql::RowBatch& batch, const sql::Plan& plan, std::uint32_t index
     const SlotRange range = sql::slotsOfPlanStage(plan, index + 1);
     if (!input.key.empty() || (stage.shuffle && stage.steps.empty())
         || !std::holds_alternative<sql::PassOperator>(stage.operation))
-        return sql::assignSlots(batch, input.key, range.first, range.last);
+        return sql::routeByKey(batch, stage, input, range);
     if (!input.retracts) return assignSlotsInRuns(batch, range, runRowsOf(plan, index));
     // A retraction must reach the shard that has the row.
     sql::assignSlots(batch, sql::allColumns(batch.columns.size()), range.first, range.last);
@@ -335,6 +336,7 @@ std::uint64_t StageCutter::cutPortion(std::uint32_t index, std::vector<sql::RowB
             setStreamTimes(batch, *records,
                            leastLimitMs(limitsMs, SourceSet(tables_[index]).reset(input.from)));
         sql::preaggregate(stage, input, batch, values);
+        out.steps[index].added += batch.size() * (sql::copiesOfInput(stage, input) - 1);
         routeInput(batch, *plan_, index, input);
         nameSomeKeys(batch, input.key, *routing.sharder, out.keys);
     }

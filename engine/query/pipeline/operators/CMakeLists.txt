@@ -7,4 +7,5 @@ fs_add_module(engine_pipeline_operators
         recall_operator.cpp temporal_join.cpp versions_operator.cpp
         correcting_join.cpp insert_only_operator.cpp key_versions.cpp table_digest.cpp
         call_columns.cpp fan_out.cpp group_entries.cpp over_backlog.cpp pane_totals.cpp tumbling_operator.cpp window_distinct.cpp
+        fact_log.cpp star_matches.cpp star_operator.cpp
     DEPENDS fs_engine_operator fs_engine_state fs_engine_pipeline_steps)

@@ -2,6 +2,7 @@
 
 #include "engine/common/model/hottest_key.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/star_join.h"
 
 #include <algorithm>
 
@@ -28,7 +29,7 @@ void noteFanOut(const Stage& stage, std::span<const RowBatch> sides, std::size_t
                 StageWork& work)
 {
     constexpr std::size_t kRowsMin = 100;
-    if (!std::holds_alternative<JoinOperator>(stage.operation)) return;
+    if (!isJoinStage(stage)) return;
     const std::vector<std::uint64_t>& origins = work.out.origins;
     std::size_t most = 0;
     std::size_t last = 0;

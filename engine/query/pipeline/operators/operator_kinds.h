@@ -24,6 +24,7 @@ bool hasOneEntryPerWindow(const Stage& stage, const GroupOperator& operation);
 MadeOperator makeTumblingGroups(const Stage& stage, const GroupOperator& operation);
 MadeOperator makeGroupOperator(const Stage& stage, const GroupOperator& operation);
 MadeOperator makeJoinOperator(const Stage& stage, const JoinOperator& operation);
+MadeOperator makeStarJoin(const Stage& stage, const StarJoinOperator& operation);
 MadeOperator makeTopOperator(const Stage& stage, const TopOperator& operation);
 MadeOperator makeOverOperator(const Stage& stage, const OverOperator& operation);
 MadeOperator makeUpsertOperator(const Stage& stage, const UpsertOperator& operation);

@@ -3,6 +3,7 @@
 #include "engine/common/base/overloaded.h"
 #include "engine/query/pipeline/function_stage.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
+#include "engine/query/pipeline/star_join.h"
 
 #include <algorithm>
 
@@ -105,6 +106,7 @@ bool defersRows(const Stage& stage)
 {
     const auto* const join = std::get_if<JoinOperator>(&stage.operation);
     return leadingWindowStep(stage) != nullptr || rewritesRows(stage)
+           || starJoinOf(stage) != nullptr
            || (stage.isRevised && join != nullptr && (!join->isTemporal || join->corrects));
 }
 
@@ -139,6 +141,7 @@ MadeOperator makeStageOperator(const Stage& stage)
             [&](const RecallOperator& /*recall*/) { return makeRecallOperator(stage); },
             [&](const GroupOperator& group) { return makeGroupOperator(stage, group); },
             [&](const JoinOperator& join) { return makeJoinOperator(stage, join); },
+            [&](const StarJoinOperator& star) { return makeStarJoin(stage, star); },
             [&](const TopOperator& top) { return makeTopOperator(stage, top); },
             [&](const OverOperator& over) { return makeOverOperator(stage, over); },
             [&](const UpsertOperator& upsert) { return makeUpsertOperator(stage, upsert); }},

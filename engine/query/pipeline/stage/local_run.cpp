@@ -7,6 +7,7 @@
 #include "engine/query/pipeline/stage/compiled_plan.h"
 #include "engine/query/pipeline/stage/compiled_stage.h"
 #include "engine/query/pipeline/stage/view_rows.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/state/keyed_state.h"
 
 #include <algorithm>
@@ -234,7 +235,8 @@ private:
         for (const LocalShard& sender : shardsOf(input.from)) {
             const std::vector<std::uint64_t> hashes = hashRows(sender.out.batch, *from.shuffle);
             for (std::uint32_t row = 0; row < hashes.size(); ++row)
-                if (partitionOfHash(hashes[row], options_.partitions) == partition)
+                if (from.broadcasts
+                    || partitionOfHash(hashes[row], options_.partitions) == partition)
                     rows.append(sender.out.batch, {&row, 1});
         }
         return rows;
@@ -258,7 +260,7 @@ private:
             if (rows.size() > 0) FS_TRY_STATUS(shard.inputs[i].run(rows, values, arrivalMs_));
             OwnedRows checked{RowBatch(input.columns)};
             FS_TRY_STATUS(checked.append(rows).during("compute the input of stage " + stage.name));
-            assignSlots(checked.batch, input.key, slots.first, slots.last);
+            routeByKey(checked.batch, stage, input, slots);
             frame.inputs.push_back(std::move(checked.batch));
             values.texts.join(std::move(checked.bytes));
         }

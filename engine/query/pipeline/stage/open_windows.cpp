@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/stage_snapshots.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/state/keyed_state.h"
 
 #include <algorithm>
@@ -77,7 +78,7 @@ private:
             FS_TRY(RowBatch received, rowsOf(static_cast<std::uint32_t>(input.from + 1)));
             if (received.size() > 0) FS_TRY_STATUS(steps->run(received, texts_));
             if (received.size() > 0) rows = std::move(received);
-            assignSlots(rows, input.key, slots.first, slots.last);
+            routeByKey(rows, stages[number - 1], input, slots);
         }
         return frame;
     }

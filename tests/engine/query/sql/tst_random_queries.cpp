@@ -172,6 +172,7 @@ public:
 
     const std::string& sql() const { return sql_; }
     bool isShared() const { return isShared_; }
+    bool hasStar() const { return hasStar_; }
     bool isReordered() const { return isReordered_; }
 
     // Returns the number of rows that were compared.
@@ -190,11 +191,16 @@ public:
         // The planner's estimates may be arbitrarily wrong.
         CompileOptions options;
         if (random_.chance(600))
-            options.measureTable = [this](const SourceTable&) { return 10U << random_.below(20); };
+            options.measureTable = [this](const SourceTable& table) {
+                return table.name == "a" && random_.chance(700) ? 1U << 28U
+                                                                : 10U << random_.below(20);
+            };
         FS_TRY(const Plan compiled, compileSql(sql_, options));
         for (const Stage& stage : compiled.stages) {
             isShared_ = isShared_ || stage.reason.starts_with("computes ");
             isReordered_ = isReordered_ || stage.reason.starts_with("ordered ");
+            const StarJoinOperator* const star = starJoinOf(stage);
+            hasStar_ = hasStar_ || (star != nullptr && star->tables.size() > 1);
         }
         FS_TRY(const std::size_t rows, check(compiled, operators));
         if (!random_.chance(400)) return rows;
@@ -418,6 +424,7 @@ private:
     std::size_t partitions_ = 1;
     bool isShared_ = false;
     bool isReordered_ = false;
+    bool hasStar_ = false;  // of several tables
     std::set<char> partitionedByK_;
     Texts views_;
     std::string sql_ = inDialect(kTables, true);
@@ -441,12 +448,14 @@ private Q_SLOTS:
         int withRows = 0;
         int shared = 0;
         int reordered = 0;
+        int stars = 0;
         for (int seed = first; seed < first + seeds && failed < 20; ++seed) {
             Trial trial(rules, static_cast<std::uint64_t>(seed));
             const Result<std::size_t> rows = trial.run(operators);
             withRows += rows.ok() && *rows > 0 ? 1 : 0;
             shared += trial.isShared() ? 1 : 0;
             reordered += trial.isReordered() ? 1 : 0;
+            stars += trial.hasStar() ? 1 : 0;
             if (rows.ok()) continue;
             ++failed;
             std::cerr << "seed " << seed << ": " << rows.error().message << "\n" << trial.sql();
@@ -456,9 +465,11 @@ private Q_SLOTS:
         QVERIFY(withRows > seeds * 3 / 4);
         QVERIFY2(shared > seeds / 20, qPrintable(QString::number(shared)));
         QVERIFY2(reordered > seeds / 100, qPrintable(QString::number(reordered)));
+        QVERIFY2(stars > seeds / 100, qPrintable(QString::number(stars)));
         QCOMPARE(operators.size(), std::variant_size_v<Operator>);
     }
 };
 
 QTEST_GUILESS_MAIN(RandomQueriesTest)
+#include "engine/query/pipeline/star_join.h"
 #include "tst_random_queries.moc"

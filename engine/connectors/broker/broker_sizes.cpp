@@ -1,0 +1,77 @@
+#include "engine/connectors/broker/broker_sizes.h"
+
+#include "engine/connectors/broker/feed_options.h"
+#include "engine/connectors/broker/kafka_client.h"
+#include "engine/connectors/broker/nats_client.h"
+
+#include <algorithm>
+#include <span>
+
+namespace foreshard {
+namespace {
+
+constexpr int kSizePatienceMs = 1000;
+constexpr std::uint64_t kTypicalMessageBytes = 128;
+
+Error unknownSize() { return {Errc::kUnavailable, "the broker has not told the size"}; }
+
+Result<std::int64_t> sumOfOffsets(rd_kafka_t* client, const rd_kafka_metadata_t& metadata,
+                                  const std::vector<std::string>& topics, std::int64_t which)
+{
+    const KafkaPartitions list(rd_kafka_topic_partition_list_new(1));
+    for (const auto& topic :
+         std::span(metadata.topics, static_cast<std::size_t>(metadata.topic_cnt)))
+        for (int i = 0; i < topic.partition_cnt && std::ranges::count(topics, topic.topic) > 0; ++i)
+            rd_kafka_topic_partition_list_add(list.get(), topic.topic, i)->offset = which;
+    if (list->cnt == 0
+        || rd_kafka_offsets_for_times(client, list.get(), kSizePatienceMs)
+               != RD_KAFKA_RESP_ERR_NO_ERROR)
+        return unknownSize();
+    std::int64_t sum = 0;
+    for (const auto& partition : std::span(list->elems, static_cast<std::size_t>(list->cnt))) {
+        if (partition.offset < 0) return unknownSize();
+        sum += partition.offset;
+    }
+    return sum;
+}
+
+}  // namespace
+
+Result<std::uint64_t> bytesOfKafkaTopics(const std::string& uri)
+{
+    FS_TRY(const FeedOptions options, parseFeedOptions(uri));
+    if (options.topics.empty()) return unknownSize();
+    FS_TRY(const BrokerAddress address, withSettingsFile(options.address));
+    FS_TRY(const auto client, KafkaClient::open(address, {}));
+    const rd_kafka_metadata_t* reply = nullptr;
+    if (rd_kafka_metadata(client->get(), 1, nullptr, &reply, kSizePatienceMs)
+        != RD_KAFKA_RESP_ERR_NO_ERROR)
+        return unknownSize();
+    const KafkaMetadata metadata(reply);
+    FS_TRY(const std::int64_t first,
+           sumOfOffsets(client->get(), *metadata, options.topics, RD_KAFKA_OFFSET_BEGINNING));
+    FS_TRY(const std::int64_t end,
+           sumOfOffsets(client->get(), *metadata, options.topics, RD_KAFKA_OFFSET_END));
+    return static_cast<std::uint64_t>(std::max(first, end) - first) * kTypicalMessageBytes;
+}
+
+Result<std::uint64_t> bytesOfNatsStreams(const std::string& uri)
+{
+    FS_TRY(const FeedOptions options, parseFeedOptions(uri));
+    FS_TRY(const BrokerAddress address, withSettingsFile(options.address));
+    FS_TRY(const NatsClient client, connectNats(address));
+    jsOptions patience;
+    jsOptions_Init(&patience);
+    patience.Wait = kSizePatienceMs;
+    std::uint64_t bytes = 0;
+    for (std::uint32_t i = 0; i < std::max(options.ranges.streams.count, 1U); ++i) {
+        JetStreamInfo info;
+        if (leaderStreamInfo(info, client.jetStream.get(), options.ranges.streams.at(i), &patience)
+            != NATS_OK)
+            return unknownSize();
+        bytes += info->State.Bytes;
+    }
+    return bytes;
+}
+
+}  // namespace foreshard
