@@ -18,6 +18,7 @@ struct TimeRules {
     bool keepOpen = false;  // a source that ends may continue in a later run
     // Rows keep their table's stream time, and the edge applies Source::Batch::limitsMs.
     bool limitsByStage = false;
+    SourceSet readFirst = {};  // among files whose next rows have equal times, or none
 
     // Whether some result depends on both sources.
     bool areCombined(std::size_t one, std::size_t other) const;

@@ -50,7 +50,8 @@ public:
           merge_(*this, TimeMerge::Kind::kSources, position_.latestMs)
     {
         for (std::size_t i = 0; i < feeds_.size(); ++i)
-            merge_.add(i, feeds_[i].check).setInsideLongLine(feeds_[i].stored.insideLongLine);
+            merge_.add(i, feeds_[i].check, help_.time.readFirst[i] ? i : feeds_.size() + i)
+                .setInsideLongLine(feeds_[i].stored.insideLongLine);
     }
 
     Result<Batch> read(std::size_t bytesMax, Instant now) override;

@@ -95,15 +95,17 @@ void MergedRows::finish(ParsedBatch& out, std::size_t deferBytesMin) &&
         [rows = std::move(*this)](ParsedBatch& batch) { gatherMerged(rows, batch.records); });
 }
 
-MergeQueue& TimeMerge::add(std::uint64_t input, const TimeCheck& check)
+MergeQueue& TimeMerge::add(std::uint64_t input, const TimeCheck& check,
+                           std::optional<std::uint64_t> rank)
 {
     const std::size_t bytes = kind_ == Kind::kFiles ? kChunkBytesMin : kMergeBudgetBytes;
-    return lanes_.emplace(input, Lane{input, MergeQueue(check), bytes}).first->second.queue;
+    Lane lane{input, rank.value_or(input), MergeQueue(check), bytes};
+    return lanes_.emplace(input, std::move(lane)).first->second.queue;
 }
 
 std::int64_t TimeMerge::reachedMs(std::uint64_t input) const
 {
-    const auto due = std::ranges::find(due_, input, &Due::input);
+    const auto due = std::ranges::find(due_, lanes_.at(input).rank, &Due::rank);
     return due == due_.end() ? queue(input).latestMs() : std::min(due->turnMs, latestMs_);
 }
 
@@ -186,7 +188,7 @@ bool TimeMerge::prepare(Lane& lane, const Limits& limits, ParsedBatch& out)
 void TimeMerge::schedule(Lane& lane)
 {
     const std::int64_t turnMs = kind_ == Kind::kFiles ? lane.queue.firstTurn() : lane.queue.turn();
-    due_.push_back({turnMs, lane.input, &lane});
+    due_.push_back({turnMs, lane.rank, &lane});
     std::push_heap(due_.begin(), due_.end());
 }
 
@@ -204,7 +206,7 @@ void TimeMerge::takeTurn(const Limits& limits, MergedRows& rows, ParsedBatch& ou
         rows.parts.push_back({lane.input, queue.chunk(), queue.row(), queue.row()});
     }
     const std::int64_t untilMs =
-        due_.empty() ? kNeverMs : due_.front().turnMs - (due_.front().input < lane.input ? 1 : 0);
+        due_.empty() ? kNeverMs : due_.front().turnMs - (due_.front().rank < lane.rank ? 1 : 0);
     rows.bytes +=
         queue.take({untilMs, limits.records - rows.picks.size(), limits.bytes - rows.bytes}, out);
     for (std::size_t& row = rows.parts[lane.part].end; rows.picks.size() < out.records.size();)

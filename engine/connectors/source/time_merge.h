@@ -1,6 +1,6 @@
 #pragma once
 // TimeMerge interleaves several inputs by event time: the next record is from the input whose next
-// time is the earliest, or whose number is the lowest. Each input keeps its own order. The inputs
+// time is the earliest, or whose rank is the lowest. Each input keeps its own order. The inputs
 // share one memory budget. One thread at a time uses it.
 #include "engine/common/model/record_gather.h"
 #include "engine/connectors/source/merge_queue.h"
@@ -74,8 +74,9 @@ public:
     }
 
     bool has(std::uint64_t input) const { return lanes_.contains(input); }
-    // The input counts as caught up.
-    MergeQueue& add(std::uint64_t input, const TimeCheck& check);
+    // The input counts as caught up. Ranks are unique; the default is the input's number.
+    MergeQueue& add(std::uint64_t input, const TimeCheck& check,
+                    std::optional<std::uint64_t> rank = {});
     // REQUIRES: isDrained(input).
     void remove(std::uint64_t input) { lanes_.erase(input); }
     // The input may have more rows.
@@ -94,6 +95,7 @@ public:
 private:
     struct Lane {
         std::uint64_t input = 0;
+        std::uint64_t rank = 0;
         MergeQueue queue;
         std::size_t readBytes = 0;  // grows with every read
         bool caughtUp = true;
@@ -104,12 +106,12 @@ private:
     };
     struct Due {
         std::int64_t turnMs = 0;
-        std::uint64_t input = 0;
+        std::uint64_t rank = 0;
         Lane* lane = nullptr;
 
         bool operator<(const Due& other) const
         {
-            return turnMs != other.turnMs ? turnMs > other.turnMs : input > other.input;
+            return turnMs != other.turnMs ? turnMs > other.turnMs : rank > other.rank;
         }
     };
 

@@ -6,6 +6,7 @@
 #include "engine/connectors/source/merged_source.h"
 #include "engine/dataflow/edge/stages/stage_cutter.h"
 #include "engine/query/pipeline/plan.h"
+#include "engine/query/pipeline/star_join.h"
 
 namespace foreshard {
 namespace {
@@ -24,6 +25,12 @@ TimeRules timeRulesOf(const EdgeOptions& options, const sql::Plan* plan)
     const std::vector<SourceSet> tables = tablesOfStages(*plan);
     for (std::size_t i = 0; i < tables.size(); ++i)
         if (plan->stages[i].output) rules.groups.push_back(tables[i]);
+    // A fact that arrives before its table's row costs a star join much more.
+    for (const sql::Stage& stage : plan->stages)
+        for (const sql::StageInput& input : stage.inputs)
+            if (sql::starJoinOf(stage) != nullptr && input.side > 0)
+                rules.readFirst |=
+                    input.fromSource ? SourceSet().set(input.from) : tables[input.from];
     // A partition log rebuilds frames from the rows and their stream times alone.
     rules.limitsByStage = !options.partition.isPartitioned();
     return rules;
