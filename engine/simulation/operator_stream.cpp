@@ -171,6 +171,7 @@ std::int64_t readStream(const RandomStream& stream,
         world.disk().putFile(path, bytes);
     const Env env = world.env(world.strand("reference"));
     SourceHelp help;
+    help.time.readFirst = stream.readFirst;
     help.wallNow = [&env] { return env.strand.wallNow(); };
     const auto source = openSource(stream.schema, env.disk, {}, 0, nullptr, true, help).value();
     std::deque<Source::Batch> batches;

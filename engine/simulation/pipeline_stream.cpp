@@ -2,6 +2,7 @@
 
 #include "engine/common/model/key_hash.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/dataflow/edge/table_clocks.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/stage/local_run.h"
 #include "engine/query/pipeline/table/output_rows.h"
@@ -410,6 +411,7 @@ RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const Simulat
     if (sources.size() > 1) stream.path = "in/merged";
     stream.schema = sql::schemaOfPlan(plan, sources, stream.idleMs);
     stream.schema.recordBytesMax = 512;
+    stream.readFirst = timeRulesOf({}, &plan).readFirst;
     reference.outputs = plan.outputs;
     addReference(drawn, reference, tablesOf(stream, reference, rows, drawn));
     if (options.seed % 3 == 0 && stream.idleMs == 0)

@@ -5,6 +5,7 @@
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/split_mix.h"
 #include "engine/common/model/record.h"
+#include "engine/connectors/source/input_time.h"
 
 #include <cstdint>
 #include <map>
@@ -34,6 +35,7 @@ struct RandomStream {
     std::map<std::string, Bytes> files;
     std::int64_t idleMs = 0;  // see EdgeOptions; such a source pauses now and then
     std::shared_ptr<const DrawnPipeline> pipeline = {};  // null: the job is made of flags
+    SourceSet readFirst = {};                            // see TimeRules
 };
 
 // Csv, jsonl or lines with `rows` rows, now and then broken ones, quotes, CRLF, over-long lines, no

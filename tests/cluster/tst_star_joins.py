@@ -20,6 +20,7 @@ VIEWS = {
 
 class StarTest(ProgramTest):
     """`buyers` is a changelog. A key of `items` may have several rows, and some keys have none."""
+    BUYERS = ", envelope = 'upsert');"
 
     def setUp(self):
         super().setUp()
@@ -56,13 +57,13 @@ class StarTest(ProgramTest):
     def change(self):
         below = self.chance.randrange
         self.sell(100)
-        self.add("buyers", [(f"b{below(40)}", f"l{below(5)}") for _ in range(4)])
+        self.add("buyers", [(f"b{below(40)}", f"m{self.sold}") for _ in range(4)])
         self.add("items", [(below(14), f"k{below(4)}") for _ in range(2)])
 
     def job(self, views=VIEWS):
         return "".join(
             f"CREATE TABLE {name} ({columns}) WITH ({self.source(name)}"
-            + (", envelope = 'upsert');" if name == "buyers" else ");")
+            + (self.BUYERS if name == "buyers" else ");")
             for name, columns in COLUMNS.items()) + "".join(
             f"CREATE MATERIALIZED VIEW {name} AS {query};" for name, query in views.items())
 
@@ -86,7 +87,7 @@ class InOneProcess(StarTest):
     def test_explain_shows_the_choice_and_its_reason(self):
         plan = self.explain()
         self.assertEqual(plan.count(": star join on "), 2)
-        self.assertRegex(plan, r"small tables are joined in one stage: at most 2 kB against 1\d+ kB")
+        self.assertRegex(plan, r"joined in one stage: at most 2 kB against 1\d+ kB of facts")
         self.assertRegex(plan, "outer table: items; key item; copied to each bucket")
         self.assertNotIn("star join", self.explain(before="SET plan = 'written';"))
         stages = json.loads(self.explain("--json", "--partitions", 2))["stages"]
@@ -123,7 +124,7 @@ class InOneProcess(StarTest):
         self.change()
         report = json.loads(self.finish(*job).stdout)
         self.assertEqual(sum("star join" in stage["summary"] for stage in report["stages"]), 2)
-        self.assertTrue(list((self.folder / "data").rglob("*.sst")))
+        self.assertTrue(any(node["state_spilled_bytes"] for node in report["nodes"]))
         self.assert_views()
 
     def test_a_view_is_added_and_the_others_are_kept(self):
@@ -144,6 +145,12 @@ class InOneProcess(StarTest):
 
 
 class OnCluster(StarTest):
+    # The state of a changelog cannot be divided. A buyer's newest land is also the highest.
+    BUYERS = "); CREATE VIEW buyers AS SELECT buyer, max(land) AS land FROM moves GROUP BY buyer;"
+
+    def job(self, views=VIEWS):
+        return super().job(views).replace("TABLE buyers", "TABLE moves").replace(" PRIMARY KEY", "")
+
     def setUp(self):
         super().setUp()
         self.server = NatsServer(self)
@@ -177,7 +184,8 @@ class OnCluster(StarTest):
         for partitions in 2, 3:
             self.change()
             self.assert_views()
-            self.assertIn("keeps", self.call(*ctl, "job", "rescale", partitions).stderr)
+            self.assertIn("dividing the state",
+                          self.call(*ctl, "job", "rescale", partitions).stderr)
         self.change()
         self.assert_views()
         stages = json.loads(self.call(*ctl, "status", "--json").stdout)["stages"]

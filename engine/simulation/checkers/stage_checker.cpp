@@ -4,8 +4,10 @@
 #include "engine/job/archive/results.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/stage/entry_layout.h"
 #include "engine/query/pipeline/stage_frame.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/state/entry_store.h"
 #include "engine/simulation/checkers/prefix_checker.h"
@@ -110,6 +112,9 @@ private:
         const sql::ColumnList& columns = stage.inputs[input.second].key;
         Bytes key;
         sql::packRow(rows, row, columns, key);
+        // Each bucket of a star join has its own copy.
+        if (sql::copiesOfInput(stage, stage.inputs[input.second]) > 1)
+            key += std::to_string(rows.slots[row]);
         // Rows that are spread over the shards have no order.
         if (columns.empty() && std::holds_alternative<sql::PassOperator>(stage.operation))
             key = changeText(rows, row);
@@ -219,6 +224,8 @@ private:
         const bool computed =
             sql::decodeBatch(packed, rows).ok() && steps_.at(to).run(rows, values).ok();
         FS_CHECK(computed);
+        if (const sql::Stage& stage = plan_.stages[to.first]; sql::copiesOfInput(stage, input) > 1)
+            sql::routeByKey(rows, stage, input, sql::slotsOfPlanStage(plan_, to.first + 1));
         Shard& shard = shardOf(id);
         for (std::size_t row = 0; row < rows.size(); ++row) {
             const std::string text = changeText(rows, row);
