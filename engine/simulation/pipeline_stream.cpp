@@ -310,12 +310,13 @@ std::string drawView(SplitMix64& random, bool windows)
 
 DrawnPlans planDrawn(const std::string& text)
 {
-    sql::CompileOptions options;
+    const bool hasSizes = text.find(kStarMark) != std::string::npos;
+    // Without event times, a small table's file is read before any fact.
+    sql::CompileOptions options{.keepsEventTime = hasSizes && textHash(text) % 4 != 0};
     DrawnPlans plans{sql::compileSql(text, options).value(), {}};
     options.measureTable = [](const sql::SourceTable& table) -> std::uint64_t {
         return table.name.ends_with('b') ? 1U << 20U : 1U << 27U;
     };
-    const bool hasSizes = text.find(kStarMark) != std::string::npos;
     plans.running = hasSizes ? sql::compileSql(text, options).value() : plans.reference;
     return plans;
 }

@@ -22,20 +22,29 @@ constexpr Nanos kAckWait = 1h;    // nothing relies on a second delivery
 
 // The reply subject is $JS.ACK.STREAM.CONSUMER.TIMES.SEQUENCE.NUMBER.TIME.PENDING, in its long
 // form with domain and account in front of the stream.
-bool readReply(std::string_view reply, NatsDelivery& out)
+// Returns the part before SEQUENCE, which rarely changes. Empty: it is no such subject.
+std::string_view prefixOfReply(std::string_view reply)
 {
-    std::array<std::string_view, 11> tokens;
+    std::array<std::size_t, 11> starts{};
     std::size_t count = 0;
-    for (; !reply.empty() && count < tokens.size(); ++count) {
-        tokens[count] = reply.substr(0, reply.find('.'));
-        reply.remove_prefix(std::min(reply.size(), tokens[count].size() + 1));
+    for (std::size_t at = 0; at < reply.size() && count < starts.size(); ++count) {
+        starts[count] = at;
+        at = std::min(reply.find('.', at), reply.size()) + 1;
     }
-    const auto read = [&](std::size_t fromEnd, auto& number) {
-        const std::string_view token = tokens[count - fromEnd];
-        return std::from_chars(token.data(), token.data() + token.size(), number).ec == std::errc{};
+    return count == 9 || count == 11 ? reply.substr(0, starts[count - 4]) : std::string_view();
+}
+
+bool readReply(std::string_view reply, std::string& prefix, NatsDelivery& out)
+{
+    if (prefix.empty() || !reply.starts_with(prefix)) prefix = prefixOfReply(reply);
+    reply.remove_prefix(prefix.size());
+    const auto read = [&reply](auto& number) {
+        const auto [end, error] = std::from_chars(reply.begin(), reply.end(), number);
+        reply = {end == reply.end() ? end : end + 1, reply.end()};
+        return error == std::errc{};
     };
-    return (count == 9 || count == 11) && read(4, out.sequence) && read(3, out.number)
-           && read(2, out.timeNanos) && read(1, out.pending);
+    return !prefix.empty() && read(out.sequence) && read(out.number) && read(out.timeNanos)
+           && read(out.pending);
 }
 
 std::string_view textOf(const char* text) { return text == nullptr ? "" : text; }
@@ -242,7 +251,7 @@ Status NatsConsumer::request()
 Status NatsConsumer::take(NatsMessage message, std::vector<NatsDelivery>& out)
 {
     NatsDelivery delivery;
-    if (!readReply(textOf(natsMsg_GetReply(message.get())), delivery)) {
+    if (!readReply(textOf(natsMsg_GetReply(message.get())), replyPrefix_, delivery)) {
         awaited_ = 0;
         if (natsMsg_IsNoResponders(message.get())) return trouble("its consumer was deleted");
         const std::string_view why = headerOf(message.get(), "Description");

@@ -71,6 +71,7 @@ private:
     Wanted wanted_;
     std::string name_;
     NatsInbox inbox_;
+    std::string replyPrefix_;
     std::uint64_t firstNew_ = 0;
     std::uint64_t received_ = 0;  // number of the last delivery
     std::uint64_t sent_ = 0;      // the same, as the server has said

@@ -5,6 +5,7 @@
 #include <mutex>
 #include <thread>
 #include <utility>
+#include <algorithm>
 
 namespace foreshard {
 
@@ -14,14 +15,20 @@ struct NatsInbox::Arrivals {
     std::vector<NatsMessage> messages;
     Share ofLibrary;  // itself, for as long as the library may call
     std::atomic<bool> gathers{false};
+    // Only the library's thread uses these two.
+    std::vector<NatsMessage> burst;
+    int queued = 0;  // in the library, as far as is known
 
+    // The messages that the library has queued are passed on together, with one lock.
     void add(natsSubscription* from, natsMsg* message)
     {
+        burst.emplace_back(message);
+        if (queued > 0 && --queued > 0) return;
         {
             const std::lock_guard lock(mutex);
-            messages.emplace_back(message);
+            std::ranges::move(burst, std::back_inserter(messages));
         }
-        int queued = 0;
+        burst.clear();
         const bool pauses =
             gathers && natsSubscription_GetPending(from, &queued, nullptr) == NATS_OK;
         if (queued > 0) return;
