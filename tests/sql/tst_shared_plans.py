@@ -65,7 +65,8 @@ class SharedTest(ProgramTest):
             f"""CREATE TEMP TABLE {name} ({COLUMNS[name]}); INSERT INTO {name} SELECT * FROM
             json_populate_recordset(NULL::{name}, $j${json.dumps(list(rows.values()))}$j$);"""
             for name, rows in self.tables.items())
-        rows = rows_of(self.postgres.sql(f"{script} COPY ({query}) TO STDOUT (FORMAT csv)"))
+        (self.folder / "answer.sql").write_text(f"{script} COPY ({query}) TO STDOUT (FORMAT csv);")
+        rows = rows_of(self.postgres.sql(rf"\i {self.folder}/answer.sql"))
         self.assertTrue(rows)
         return rows
 
@@ -104,6 +105,17 @@ class Sharing(SharedTest):
                           for stage in report["stages"]}, {("", 0)})
         self.assert_views(VIEWS)
         self.call("verify", "--data", "data")
+
+    def test_shared_stages_spill(self):
+        job = *job_of(VIEWS), "--state-memory", "2MB"
+        for n in range(300, 20_000):
+            self.put("sales", "id", {"id": n, "buyer": n % 5000, "item": 12, "total": 100 + n,
+                                     "note": "a" * 200})
+        self.finish(*job)
+        self.change(100)
+        nodes = json.loads(self.finish(*job).stdout)["nodes"]
+        self.assertTrue(any(node["state_spilled_bytes"] for node in nodes))
+        self.assert_views(VIEWS)
 
     def test_a_plan_outlives_the_sizes_that_it_was_chosen_for(self):
         views = {"kinds": VIEWS["kinds"]}

@@ -66,6 +66,13 @@ CREATE MATERIALIZED VIEW sold AS SELECT id, land, kind
     FROM sales JOIN buyers USING (buyer) JOIN items USING (item);
 )";
 
+constexpr const char* kShared = R"(
+CREATE TABLE sales (id BIGINT, buyer TEXT) WITH (uri = 'csv:sales.csv');
+CREATE TABLE buyers (buyer TEXT, land TEXT) WITH (uri = 'csv:buyers.csv');
+CREATE MATERIALIZED VIEW early AS SELECT id, land FROM sales JOIN buyers USING (buyer) WHERE id < 5;
+CREATE MATERIALIZED VIEW late AS SELECT id, land FROM sales JOIN buyers USING (buyer) WHERE id > 5;
+)";
+
 QString timeAt(int second)
 {
     return QDateTime(QDate(2024, 5, 17), QTime(10, 0), Qt::UTC)
@@ -417,6 +424,22 @@ private Q_SLOTS:
         QCOMPARE(sourcesOf(rig.inquire({InquiryKind::kKey, "bob"})), sources);
         const Findings unmatched = rig.inquire({InquiryKind::kKey, "9"});
         QCOMPARE(std::ranges::count(unmatched.steps, RowFate::kNoPartner, &TraceStep::fate), 1);
+    }
+
+    void sharedJoin_isTracedFromEachView()
+    {
+        RowsRig rig;
+        rig.append("job.sql", kShared);
+        rig.append("buyers.csv", "buyer,land\nann,fr\nbob,de\n");
+        rig.append("sales.csv", "id,buyer\n1,ann\n8,bob\n");
+        QVERIFY(rig.startEngine());
+        QTRY_COMPARE_WITH_TIMEOUT(rig.account("late").front(), 1U, kRowsPatienceMs);
+        QTRY_COMPARE_WITH_TIMEOUT(rig.account("early").front(), 1U, kRowsPatienceMs);
+        QCOMPARE(rig.now().stages.size(), 3U);
+        QCOMPARE(sourcesOf(rig.inquire({InquiryKind::kResult, "early", 0, 0, {"1", R"("fr")"}})),
+                 u"buyers.csv line 2, sales.csv line 2"_s);
+        QCOMPARE(sourcesOf(rig.inquire({InquiryKind::kResult, "late", 0, 0, {"8", R"("de")"}})),
+                 u"buyers.csv line 3, sales.csv line 3"_s);
     }
 
     void viewWithoutTimes_isChartedByItsLabels()

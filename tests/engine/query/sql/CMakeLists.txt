@@ -1,3 +1,4 @@
 fs_add_test(tst_sql_compiler SOURCES tst_sql_compiler.cpp DEPENDS fs_engine_sql fs_engine_pipeline_stage)
 fs_add_test(tst_random_queries SOURCES tst_random_queries.cpp TIMEOUT 300
     DEPENDS fs_engine_sql fs_engine_pipeline_stage fs_engine_sqlite fs_engine_partition_shuffle)
+fs_add_test(tst_star_format SOURCES tst_star_format.cpp DEPENDS fs_engine_pipeline_stage)
