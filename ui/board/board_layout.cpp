@@ -101,7 +101,7 @@ bool isUniform(const std::vector<const ShardSnapshot*>& shards, double totalLoad
 {
     constexpr double kNotableShare = 0.1;
     return shards.size() > 1 && std::ranges::all_of(shards, [&](const ShardSnapshot* shard) {
-               return shard->actual <= kNotableShare * totalLoad && shard->promiseKept
+               return busyLoadOf(*shard) <= kNotableShare * totalLoad && shard->promiseKept
                       && shard->state == ShardState::kLive && !isPinned(*shard)
                       && !std::ranges::binary_search(choice.kept, shard->id);
            });
@@ -113,7 +113,7 @@ std::map<ShardId, std::vector<ShardId>> foldStages(const ClusterSnapshot& snapsh
 {
     double totalLoad = 0;
     for (const ShardSnapshot& shard : snapshot.shards)
-        totalLoad += shard.actual;
+        totalLoad += busyLoadOf(shard);
     std::map<ShardId, std::vector<ShardId>> folds;
     for (auto& [node, shown] : cards) {
         std::map<std::pair<std::uint32_t, std::uint32_t>, std::vector<const ShardSnapshot*>> groups;

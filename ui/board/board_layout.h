@@ -66,4 +66,10 @@ struct BoardLayout {
                           const BoardExtras& extras = {});
 };
 
+// The load by which shares are computed. A shard with a backlog is busy even if nothing arrives.
+inline Ppm busyLoadOf(const ShardSnapshot& shard)
+{
+    return shard.waiting >= kOneNode ? std::max(shard.actual, kOneNode) : shard.actual;
+}
+
 }  // namespace foreshard::ui

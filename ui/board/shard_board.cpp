@@ -185,7 +185,7 @@ void ShardBoard::showSnapshot()
     style_.stages = stageNamesOf(*snapshot);
     style_.totalLoad = 0;
     for (const ShardSnapshot& shard : snapshot->shards)
-        style_.totalLoad += shard.actual;
+        style_.totalLoad += busyLoadOf(shard);
     // Folds follow the load slowly, and never under the pointer.
     const bool refolds = !snapshot->stages.empty() && !underMouse()
                          && snapshot->wallMs / kRefoldMs != style_.cluster->wallMs / kRefoldMs;

@@ -1,6 +1,7 @@
 #include "ui/board/shard_card_item.h"
 
 #include "ui/board/board_choice.h"
+#include "ui/board/board_layout.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
@@ -90,10 +91,10 @@ QString ShardCardItem::problemText() const
 
 double ShardCardItem::shareOfLoad() const
 {
-    double load = look_.folded.empty() ? shard_.actual : 0;
+    double load = look_.folded.empty() ? busyLoadOf(shard_) : 0;
     for (const ShardId id : look_.folded)
         if (const ShardSnapshot* shard = itemWithId(style_.cluster->shards, id))
-            load += shard->actual;
+            load += busyLoadOf(*shard);
     return style_.totalLoad > 0 ? std::min(1.0, load / style_.totalLoad) : 0;
 }
 

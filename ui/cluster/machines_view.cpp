@@ -1,5 +1,6 @@
 #include "ui/cluster/machines_view.h"
 
+#include "engine/common/model/maintenance.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/cluster/autoscale_panel.h"
 #include "ui/cluster/invitation_dialog.h"
@@ -145,7 +146,12 @@ void MachinesView::updateButtons()
             "This node is the partition's operator thread. Choose All partitions to manage the "
             "machines.")
                   : tr("This job runs in one process, and its nodes are threads.") + u' ' + noNode;
-    note_->setText(!locked.isEmpty() ? locked : cluster ? stays : single);
+    // The table has room for only the beginning of a reason.
+    const bool isUnsafe =
+        row.machine && bridge_.snapshot() && !row.cells[MachineRow::kMaintenance].isEmpty()
+        && stopVerdictOf(*bridge_.snapshot(), row.machine->name).safety == StopSafety::kUnsafe;
+    const QString ofMachine = isUnsafe ? row.cells[MachineRow::kMaintenance] : stays;
+    note_->setText(!locked.isEmpty() ? locked : cluster ? ofMachine : single);
 }
 
 void MachinesView::showRows(std::vector<MachineRow> rows)

@@ -78,6 +78,15 @@ private Q_SLOTS:
         QVERIFY(BoardLayout::of(largeJob(), {1080, 2000}).folds.empty());
     }
 
+    void stageWithABacklog_isNotFolded_althoughNothingArrives()
+    {
+        ClusterSnapshot job = largeJob();
+        ShardSnapshot& paused = *std::ranges::find(job.shards, ShardId{3}, &ShardSnapshot::id);
+        paused.actual = 0;
+        paused.waiting = 30 * kOneNode;
+        QVERIFY(BoardLayout::of(job, {1080, 560}).cards.contains(ShardId{4}));
+    }
+
     void largeGraph_fitsWithCompactCards()
     {
         const Theme theme;
