@@ -10,6 +10,8 @@ namespace {
 // A source finds its parts within this time, and an edge that keeps up for so long has caught up.
 constexpr Nanos kSourceSettles = 1s;
 constexpr Nanos kBlockedAfter = 50ms;
+// An edge that has found no input reads rarely, and that pause is no backpressure.
+constexpr Nanos kBlockedAfterEmptyRead = 2s;
 constexpr double kTrendSeconds = 2;
 // An extrapolation that was too high reduces the later reports for this long at most.
 constexpr double kCorrectionSecondsMax = 10;
@@ -29,6 +31,7 @@ void OfferCounter::noteRead(Instant now, const Read& read)
     if (!start_.firstRow && read.rows > 0) start_.firstRow = start_.behindAt = now;
     paced_ = paced_ || read.due.every > Nanos{0};
     readSinceSight_ += rows;
+    foundNothing_ = read.rows == 0;
     const double gained = read.sight != nullptr ? noteSight(now, *read.sight) : 0;
     if (paced_) return notePaced(now, read);
     if (read.sight != nullptr) {
@@ -112,7 +115,8 @@ double OfferCounter::extrapolated(Instant now)
             std::min(reportedRows_, offered_ + kCorrectionSecondsMax * trend_.perSecond);
     }
     const Nanos unobserved = now - observedAt_;
-    const bool blocked = waiting_ >= kLaggingRowsMin || unobserved > kBlockedAfter;
+    const bool blocked = waiting_ >= kLaggingRowsMin
+                         || unobserved > (foundNothing_ ? kBlockedAfterEmptyRead : kBlockedAfter);
     return blocked ? trend_.perSecond * toSeconds(unobserved) : 0;
 }
 

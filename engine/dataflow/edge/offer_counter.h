@@ -64,6 +64,7 @@ private:
     double readSinceSight_ = 0;
     double offeredAtSight_ = 0;
     bool paced_ = false;
+    bool foundNothing_ = false;  // in the last read
     Lag lag_;
     Start start_;
     Trend trend_;

@@ -68,6 +68,17 @@ private Q_SLOTS:
         QVERIFY(std::abs(blocked + file.run(50, 2000, 9000) - 2500) < 5);
     }
 
+    void restAfterAnEmptyRead_isNoBacklog()
+    {
+        GrowingFile file;
+        file.run(50, 100'000, 200'000);
+        file.run(1, 0, 200'000);
+        QCOMPARE(file.run(4, 0, 0), 0);
+        QCOMPARE(file.offer.waiting, 0U);
+        file.run(20, 0, 0);
+        QVERIFY(file.offer.waiting > 0);
+    }
+
     void backfill_isKnownWorkAndNotOffered()
     {
         GrowingFile file;
