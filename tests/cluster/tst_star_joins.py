@@ -136,6 +136,16 @@ class InOneProcess(StarTest):
         self.finish("--query", self.job(views))
         self.assert_views(views)
 
+    def test_a_filter_after_a_named_join_changes_from_now_on(self):
+        job = self.job({}) + """CREATE VIEW j AS SELECT * FROM sales JOIN items USING (item);
+            CREATE MATERIALIZED VIEW a AS SELECT id FROM j WHERE total > {};
+            CREATE MATERIALIZED VIEW b AS SELECT count(*) FROM j"""
+        self.assertIn("star join", self.finish("--query", job.format(100)).stdout)
+        self.sell(50)
+        self.finish("--query", job.format(-1), "--from-now")
+        self.assertEqual(sorted(self.results("--view", "a")[1:]), self.answer(
+            "SELECT id FROM sales JOIN items USING (item) WHERE id >= 3000"))
+
     def test_locate_finds_the_keys_of_every_table(self):
         self.finish("--query", self.job({"kinds": VIEWS["kinds"]}))
         self.assertRegex(self.call("locate", "--data", "data", "--key", "b7").stdout,

@@ -69,7 +69,7 @@ bool readsSharedJoin(const Plan& plan, const StageInput& input)
         readers += std::ranges::count_if(stage.inputs, [&input](const StageInput& one) {
             return !one.fromSource && one.from == input.from;
         });
-    return isJoinStage(from) && !from.reason.empty() && readers > 1;
+    return isJoinStage(from) && from.reason.find("equal joins") != std::string::npos && readers > 1;
 }
 
 }  // namespace

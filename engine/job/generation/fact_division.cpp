@@ -9,6 +9,7 @@ namespace foreshard {
 
 void FactDivision::merge(FactDivision other)
 {
+    pages_.merge(other.pages_);  // leaves the buckets that both have
     for (auto& [bucket, pages] : other.pages_)
         std::ranges::move(pages, std::back_inserter(pages_[bucket]));
 }

@@ -92,6 +92,20 @@ std::string sizeText(std::uint64_t bytes)
                               : std::to_string(bytes / kMega) + " MB";
 }
 
+// Leaves out repetitions, and the estimated rows of a single join.
+std::string withEarlierReasons(std::string_view earlier, const std::string& reason)
+{
+    constexpr std::string_view kSeparator = "; ";
+    std::string added;
+    while (!earlier.empty()) {
+        const std::string_view part = earlier.substr(0, earlier.find(kSeparator));
+        earlier.remove_prefix(std::min(earlier.size(), part.size() + kSeparator.size()));
+        if (!part.starts_with("estimated") && reason.find(part) == std::string::npos)
+            added.append(part).append(kSeparator);
+    }
+    return added + reason;
+}
+
 class StarPlanner {
 public:
     explicit StarPlanner(Plan& plan) : plan_(plan), isMerged_(plan.stages.size()) {}
@@ -250,10 +264,7 @@ private:
         star.retracts = join.retracts;
         star.output = join.output;
         star.isRevised = true;
-        // The estimated rows after an ordered join are those of only one step.
-        const std::string earlier = join.reason.substr(0, join.reason.find("; estimated"));
-        if (star.reason.find(earlier) == std::string::npos)
-            star.reason = earlier + "; " + star.reason;
+        star.reason = withEarlierReasons(join.reason, star.reason);
         plan_.stages[index] = std::move(star);
         return true;
     }

@@ -131,7 +131,8 @@ public:
         const ColumnSet tested = columnsOf(rows.filters);
         // The join stores the result of a test, rather than a text that may be long.
         if (std::ranges::any_of(tested, [&](auto id) { return graph_.field(id).type.isText(); }))
-            return conjuncts.push_back(columnWith(*conjunctionOf(rows.filters), "matches"));
+            return conjuncts.push_back(
+                columnWith(*conjunctionOf(rows.filters), "test" + std::to_string(++tests_)));
         Definitions stored;
         for (const ColumnId id : tested)
             stored[id] = columnWith(graph_.column(id), graph_.field(id).name);
@@ -157,6 +158,7 @@ private:
     Node* base_;
     Scalars filters_;
     Definitions values_;
+    std::size_t tests_ = 0;
 };
 
 void mergeJoins(std::vector<FlatJoin> members, Graph& graph)
