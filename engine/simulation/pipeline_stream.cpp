@@ -2,15 +2,16 @@
 
 #include "engine/common/model/key_hash.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/dataflow/edge/table_clocks.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/stage/local_run.h"
+#include "engine/query/pipeline/star_join.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/pipeline/table/plan_schema.h"
 #include "engine/query/sql/compile.h"
 #include "engine/simulation/fault_set.h"
 #include "engine/simulation/operator_stream.h"
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 #include <utility>
@@ -412,7 +413,9 @@ RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const Simulat
     if (sources.size() > 1) stream.path = "in/merged";
     stream.schema = sql::schemaOfPlan(plan, sources, stream.idleMs);
     stream.schema.recordBytesMax = 512;
-    stream.readFirst = timeRulesOf({}, &plan).readFirst;
+    for (std::size_t i = 0; i < sources.size(); ++i)
+        stream.readFirst[i] =
+            sources[i].name == "b" && std::ranges::any_of(plan.stages, sql::starJoinOf);
     reference.outputs = plan.outputs;
     addReference(drawn, reference, tablesOf(stream, reference, rows, drawn));
     if (options.seed % 3 == 0 && stream.idleMs == 0)

@@ -112,11 +112,12 @@ class Probe:
 
     @staticmethod
     def metrics(port: int) -> Iterator[str]:
-        """The page is renewed less often than the status, so this waits for the recovery."""
+        """The page is renewed less often than the status, so this waits for what that has shown."""
         end, text = time.monotonic() + 60, ""
-        while not re.search(r"^foreshard_recoveries_total [1-9]", text, re.M):
+        while not (re.search(r"^foreshard_recoveries_total [1-9]", text, re.M)
+                   and "\nforeshard_latency_seconds" in text):
             if time.monotonic() > end:
-                raise TimeoutError("the metrics do not show the recovery")
+                raise TimeoutError("the metrics do not show the recovery and the latency")
             time.sleep(0.05)
             page = http.client.HTTPConnection("127.0.0.1", port, timeout=30)
             with contextlib.closing(page):
@@ -141,6 +142,7 @@ class Probe:
         self.append_records()
         self.wait_for(lambda status: status["records_applied"] >= 2 * RECORDS)
         self.wait_for(lambda status: all(shard["last_checkpoint"] for shard in status["shards"]))
+        self.wait_for(lambda status: status.get("output_latency_10s_us", "not in this release"))
         for words in LIVE:
             yield from self.keys(f"ctl {words}", f"{CTL} --json {words}")
         yield from self.exits(LIVE_EXITS)
