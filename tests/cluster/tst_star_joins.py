@@ -1,7 +1,6 @@
 """Facts meet small tables in one stage, and stay exact when those tables change or grow."""
 import json
 import random
-import sqlite3
 import unittest
 
 from brokers import Kafka, NatsServer
@@ -22,13 +21,14 @@ class StarTest(ProgramTest):
     """`buyers` is a changelog. A key of `items` may have several rows, and some keys have none."""
     BUYERS = ", envelope = 'upsert');"
 
+    @classmethod
+    def setUpClass(cls):
+        cls.postgres = Postgres(cls)
+
     def setUp(self):
         super().setUp()
         self.chance = random.Random(1)
-        self.model = sqlite3.connect(":memory:")
-        self.addCleanup(self.model.close)
-        for name, columns in COLUMNS.items():
-            self.model.execute(f"CREATE TABLE {name} ({columns})")
+        self.tables = {name: {} for name in COLUMNS}
         self.sold = 0
 
     def write(self, table, lines):
@@ -39,8 +39,9 @@ class StarTest(ProgramTest):
 
     def add(self, table, rows, **more):
         names = [column.split()[0] for column in COLUMNS[table].split(", ")]
-        marks = ", ".join("?" * len(names))
-        self.model.executemany(f"REPLACE INTO {table} VALUES ({marks})", rows)
+        stored = self.tables[table]
+        for row in rows:
+            stored[row[0] if table == "buyers" else len(stored)] = dict(zip(names, row))
         self.write(table, [json.dumps(dict(zip(names, row)) | more) for row in rows])
 
     def sell(self, count):
@@ -68,8 +69,12 @@ class StarTest(ProgramTest):
             f"CREATE MATERIALIZED VIEW {name} AS {query};" for name, query in views.items())
 
     def answer(self, query):
-        return sorted([["" if cell is None else str(cell) for cell in row]
-                       for row in self.model.execute(query)])
+        script = "".join(
+            f"""CREATE TEMP TABLE {name} ({COLUMNS[name]}); INSERT INTO {name} SELECT * FROM
+            json_populate_recordset(NULL::{name}, '{json.dumps(list(rows.values()))}');"""
+            for name, rows in self.tables.items())
+        script += f"COPY ({query}) TO STDOUT (FORMAT csv);"
+        return sorted(rows_of(self.postgres.script(script)))
 
     def explain(self, *flags, before=""):
         return self.call("explain", "--query", before + self.job(), *flags).stdout

@@ -79,6 +79,12 @@ class Postgres:
         test.wait_for(lambda: subprocess.call([BIN / "pg_isready", "-q", "-d", conninfo]) == 0)
         return conninfo
 
+    def script(self, text):
+        """As sql(), for a text that is too long for a command line."""
+        return subprocess.run([BIN / "psql", "-XqAt", "-v", "ON_ERROR_STOP=1", self.conninfo],
+                              check=True, env={"PGTZ": "UTC"}, input=text, stdout=subprocess.PIPE,
+                              encoding="utf-8").stdout
+
     def sql(self, text, conninfo=None):
         conninfo = conninfo or self.conninfo
         return subprocess.run([BIN / "psql", "-XqAt", conninfo, "-c", text], check=True,

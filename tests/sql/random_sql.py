@@ -110,6 +110,17 @@ QUERIES = [
     "SELECT {same} FROM t WHERE id % 3 = 0 EXCEPT ALL SELECT {same} FROM t WHERE id % 7 = 1",
     "SELECT id FROM t WHERE {same} IN (SELECT {same} FROM t WHERE id < 4)",
 ]
+# `f` has the columns of `t` and is much larger, so these become star joins.
+KEYED = "(SELECT id, {same} AS k, {any} AS v FROM %s) %s"
+STAR_QUERIES = [
+    "SELECT a.id, a.v, b.id, b.v FROM %s JOIN %s ON a.k = b.k"
+    % (KEYED % ("f", "a"), KEYED % ("t", "b")),
+    "SELECT b.v, count(*), count(DISTINCT a.v) FROM %s LEFT JOIN %s ON a.k = b.k GROUP BY 1"
+    % (KEYED % ("f", "a"), KEYED % ("t WHERE {flag}", "b")),
+    "SELECT a.id, b.v, c.n FROM (SELECT id, {same} AS k, whole FROM f) a JOIN %s ON a.k = b.k "
+    "LEFT JOIN (SELECT whole, count(*) AS n FROM t GROUP BY 1) c ON c.whole = a.whole"
+    % (KEYED % ("t", "b")),
+]
 
 
 class Grammar:

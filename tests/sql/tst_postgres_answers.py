@@ -13,7 +13,7 @@ from unittest import mock
 
 from postgres import Postgres
 from program import THOROUGH, ProgramTest
-from random_sql import QUERIES, Grammar
+from random_sql import QUERIES, STAR_QUERIES, Grammar
 
 FIRST, LAST = map(int, os.environ.get("FORESHARD_SEEDS", "1-40" if THOROUGH else "1-3").split("-"))
 # PostgreSQL reads our rows into the types of its own answer, so spellings do not matter.
@@ -26,6 +26,8 @@ DIFFERENCE = """CREATE TEMP TABLE expected{n} AS {query};
 
 
 class RandomQueries(ProgramTest):
+    forms = QUERIES
+
     @classmethod
     def setUpClass(cls):
         cls.postgres = Postgres(cls)
@@ -38,6 +40,9 @@ class RandomQueries(ProgramTest):
                 del self.table[key]
                 line = {"_key": json.dumps({"id": key}), "_tombstone": True}
             self.append("t.jsonl", json.dumps(line))
+            if self.forms is STAR_QUERIES:
+                self.facts.append(self.grammar.row(len(self.facts)))
+                self.append("f.jsonl", json.dumps(self.facts[-1] | {"padding": "x" * 50_000}))
 
     def split_and_kill(self, job):
         engine = self.start(*job)
@@ -53,11 +58,15 @@ class RandomQueries(ProgramTest):
     def check(self, seed):
         self.chance, self.table = random.Random(f"{seed} {self.changes}"), {}
         shutil.rmtree(self.folder / "data", ignore_errors=True)
-        (self.folder / "t.jsonl").unlink(missing_ok=True)
+        self.facts = []
+        for name in "t.jsonl", "f.jsonl":
+            (self.folder / name).unlink(missing_ok=True)
         self.grammar = Grammar(self.chance, is_postgres=bool(self.setting))
-        queries = [self.grammar.query(form) for form in QUERIES]
+        queries = [self.grammar.query(form) for form in self.forms]
         envelope = ", envelope = 'upsert'" if self.changes else ""
-        job = ("--query", f"{self.setting}CREATE TABLE t ({self.grammar.declaration()}) "
+        facts = (f"CREATE TABLE f ({self.grammar.declaration().replace(' PRIMARY KEY', '')}) "
+                 "WITH (path = 'f.jsonl');\n") * (self.forms is STAR_QUERIES)
+        job = ("--query", f"{self.setting}{facts}CREATE TABLE t ({self.grammar.declaration()}) "
                f"WITH (path = 't.jsonl'{envelope});\n"
                + "".join(f"CREATE MATERIALIZED VIEW v{n} AS {query};\n"
                          for n, query in enumerate(queries)),
@@ -70,19 +79,21 @@ class RandomQueries(ProgramTest):
         report = json.loads(self.finish(*job).stdout)
         self.assertEqual({(stage["first_value_error"], stage["unmatched"])
                           for stage in report["stages"]}, {("", 0)}, job[1])
+        if facts:
+            self.assertTrue(any("star join" in one["summary"] for one in report["stages"]), job[1])
         self.compare(queries)
 
     def compare(self, queries):
         columns = re.sub(r"TEXT(\[])?", r'\g<0> COLLATE "C"', self.grammar.declaration())
-        script = f"""SET timezone = 'UTC'; SET intervalstyle = 'postgres';
-            CREATE TEMP TABLE t ({columns});
-            INSERT INTO t SELECT * FROM json_populate_recordset(
-                NULL::t, $j${json.dumps(list(self.table.values()))}$j$);"""
+        script = "SET timezone = 'UTC'; SET intervalstyle = 'postgres';"
+        for name, rows in ("t", list(self.table.values())), ("f", self.facts):
+            script += f"""CREATE TEMP TABLE {name} ({columns}); INSERT INTO {name}
+                SELECT * FROM json_populate_recordset(NULL::{name}, $j${json.dumps(rows)}$j$);"""
         for n, query in enumerate(queries):
             printed = self.call("results", "--data", "data", "--view", f"v{n}", "--format", "jsonl")
             rows = printed.stdout.encode("latin-1").decode().splitlines()
             script += DIFFERENCE.format(n=n, query=query, rows=",".join(rows))
-        differences = self.postgres.sql(script).splitlines()
+        differences = self.postgres.script(script).splitlines()
         wrong = [f"{line}\n  {queries[int(line.split()[0][1:])]}" for line in differences]
         self.assertFalse(bool(wrong), "\n".join(wrong))
 
@@ -102,6 +113,14 @@ class RandomQueries(ProgramTest):
         self.check_seeds(changes=False, setting="SET dialect = 'postgresql';\n")
 
     def test_changes_in_the_dialect_postgresql(self):
+        self.check_seeds(changes=True, setting="SET dialect = 'postgresql';\n")
+
+    def test_star_joins_with_a_growing_table(self):
+        self.forms = STAR_QUERIES
+        self.check_seeds(changes=False)
+
+    def test_star_joins_with_a_changing_table(self):
+        self.forms = STAR_QUERIES
         self.check_seeds(changes=True, setting="SET dialect = 'postgresql';\n")
 
 

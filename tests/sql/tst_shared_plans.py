@@ -65,8 +65,7 @@ class SharedTest(ProgramTest):
             f"""CREATE TEMP TABLE {name} ({COLUMNS[name]}); INSERT INTO {name} SELECT * FROM
             json_populate_recordset(NULL::{name}, $j${json.dumps(list(rows.values()))}$j$);"""
             for name, rows in self.tables.items())
-        (self.folder / "answer.sql").write_text(f"{script} COPY ({query}) TO STDOUT (FORMAT csv);")
-        rows = rows_of(self.postgres.sql(rf"\i {self.folder}/answer.sql"))
+        rows = rows_of(self.postgres.script(f"{script} COPY ({query}) TO STDOUT (FORMAT csv);"))
         self.assertTrue(rows)
         return rows
 
