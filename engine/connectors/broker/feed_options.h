@@ -68,6 +68,7 @@ struct FeedOptions {
 
     // These are not from the URI.
     PartitionShare share;
+    Nanos readPeriod{0};  // see SourceDoors
     std::map<PartitionId, std::uint64_t> until;  // of a replay: what it reads, and up to where
     bool simulated = false;                      // see FeedFactory
 

@@ -56,7 +56,10 @@ Result<FeedSetup> FeedSetup::of(const std::string& uri, const SourceRequest& req
     options.keepOpen = options.timed && request.finishAtEnd && request.help.time.keepOpen;
     FS_TRY_STATUS(checkDialectOfMessages(request.schema, which));
     FS_TRY(MessageRows rows, MessageRows::make(options, request.schema, which));
-    if (request.help.doors != nullptr) options.share = request.help.doors->partition;
+    if (const SourceDoors* const doors = request.help.doors) {
+        options.share = doors->partition;
+        options.readPeriod = doors->readPeriod;
+    }
     FS_TRY(const RowShaper shaper, RowShaper::make(request.schema, which, EmptyFields::kMissing));
     options.registry.readsRecordName =
         std::ranges::count(shaper.inputs(), BytesView(kRecordNameField)) > 0;

@@ -47,6 +47,8 @@ bool readReply(std::string_view reply, std::string& prefix, NatsDelivery& out)
            && read(out.pending);
 }
 
+Nanos wallTime() { return std::chrono::system_clock::now().time_since_epoch(); }
+
 std::string_view textOf(const char* text) { return text == nullptr ? "" : text; }
 
 std::string_view headerOf(natsMsg* message, const char* name)
@@ -65,7 +67,10 @@ Error subjectNotInStream(const std::string& subject, const std::string& stream)
 }
 
 NatsConsumer::NatsConsumer(const NatsClient& client, Wanted wanted)
-    : client_(client), wanted_(std::move(wanted)), inbox_(client.connection.get())
+    : client_(client),
+      wanted_(std::move(wanted)),
+      inbox_(client.connection.get()),
+      pulls_(wanted_.readPeriod)
 {
 }
 
@@ -153,6 +158,7 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pull(Nanos patience)
     FS_TRY_STATUS(request());
     if (natsConnection_IsClosed(client_.connection.get())) return trouble("the connection is lost");
     patience = std::min(patience, std::max<Nanos>(answerDue_ - FeedClock::now(), kNoticeWait));
+    patience = std::min(patience, timeToRequest().value_or(patience));
     for (NatsMessage& message : inbox_.take(patience))
         FS_TRY_STATUS(take(std::move(message), out));
     const auto now = FeedClock::now();
@@ -164,7 +170,9 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pull(Nanos patience)
     }
     answerDue_ = std::max(now, requestedAt_ + kRequestLife) + kNoticeWait;
     inbox_.gather(batch_ == kBatchMessages && out.back().pending > kBatchMessages);
-    requestOver_ = sentDue_ = now + kRequestLife + kNatsPatience;
+    sentDue_ = now + kRequestLife + kNatsPatience;
+    if (!isShortRequest_) requestOver_ = sentDue_;
+    pulls_.noteDeliveries(wallTime(), out.size(), out.back().pending);
     if (!wanted_.durable.empty())
         receipts_.push_back({out.back().sequence, natsMsg_GetReply(out.back().message.get())});
     FS_TRY_STATUS(request());
@@ -197,8 +205,9 @@ void NatsConsumer::measurePace(const std::vector<NatsDelivery>& deliveries)
 std::unique_ptr<NatsConsumer> NatsConsumer::replacement(std::uint64_t from)
 {
     if (!pace_.wantsReplacement || pace_.isIrreplaceable || wanted_.subject.empty()) return nullptr;
-    auto other =
-        open(client_, {wanted_.stream, wanted_.subject, {}, from, nullptr, !wanted_.filtersHere});
+    Wanted wanted{wanted_.stream, wanted_.subject, {}, from, nullptr, !wanted_.filtersHere};
+    wanted.readPeriod = wanted_.readPeriod;
+    auto other = open(client_, std::move(wanted));
     pace_.isIrreplaceable = true;  // the login may be restricted to this subject
     return other.ok() ? std::move(*other) : nullptr;
 }
@@ -229,20 +238,31 @@ void NatsConsumer::noteExpiry(const jsConsumerInfo& info)
         awaited_ = 0;
 }
 
+std::optional<Nanos> NatsConsumer::timeToRequest() const
+{
+    if (awaited_ == 0) return pulls_.timeToRequest(wallTime());
+    if (!isShortRequest_) return std::nullopt;
+    return std::max<Nanos>(requestOver_ - FeedClock::now(), pulls_.timeToRequest(wallTime()));
+}
+
 // One at a time, which bounds what waits in the inbox.
 Status NatsConsumer::request()
 {
     if (awaited_ > 0 && (!inbox_.isEmpty() || FeedClock::now() < requestOver_)) return {};
+    const Nanos now = wallTime();
+    if (pulls_.timeToRequest(now) > 0ns) return {};
+    const std::optional<Nanos> life = pulls_.beginRequest(now);
+    isShortRequest_ = life.has_value();
     natsConnection* connection = client_.connection.get();
     awaited_ = batch_;
     requestedAt_ = FeedClock::now();
     answerDue_ = FeedClock::now() + kRequestLife + kSilenceMax;
-    requestOver_ = FeedClock::now() + kRequestLife + kNatsPatience;
+    requestOver_ = FeedClock::now() + (life ? *life + kNoticeWait : kRequestLife + kNatsPatience);
     const std::string subject = "$JS.API.CONSUMER.MSG.NEXT." + wanted_.stream + "." + name_;
     const std::string body =
         "{\"batch\":" + std::to_string(batch_)
         + ",\"max_bytes\":" + std::to_string(kBatchBytes + natsConnection_GetMaxPayload(connection))
-        + ",\"expires\":" + std::to_string(kRequestLife.count()) + "}";
+        + ",\"expires\":" + std::to_string(life.value_or(kRequestLife).count()) + "}";
     const natsStatus status = natsConnection_PublishRequestString(
         connection, subject.c_str(), inbox_.subject().c_str(), body.c_str());
     return status == NATS_OK ? Status{} : trouble(natsReason(status, client_));

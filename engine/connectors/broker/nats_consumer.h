@@ -4,6 +4,7 @@
 // better; kInvalid, it will not. On one thread; the client outlives it.
 #include "engine/connectors/broker/feed.h"
 #include "engine/connectors/broker/nats_inbox.h"
+#include "engine/connectors/broker/pull_pace.h"
 
 #include <deque>
 #include <memory>
@@ -32,6 +33,7 @@ public:
         std::uint64_t from = 1;  // unless the durable one is there already
         jsOptions* patience = nullptr;  // for open(); null: kNatsPatience
         bool filtersHere = false;       // the server delivers every subject
+        Nanos readPeriod{0};            // see PullPace
     };
     static Result<std::unique_ptr<NatsConsumer>> open(const NatsClient& client, Wanted wanted);
     ~NatsConsumer();
@@ -40,6 +42,8 @@ public:
     std::uint64_t firstNew() const { return firstNew_; }
     // What has arrived; waits for the first.
     Result<std::vector<NatsDelivery>> pull(Nanos patience);
+    // Until pull() has to be called again for its next request. Nothing: a request is open.
+    std::optional<Nanos> timeToRequest() const;
     // Asks the server. When all that it has was pulled: the sequence that it looks at next.
     // From nats-server 2.11 on, that is the one after its last delivery.
     Result<std::optional<std::uint64_t>> askIfDrained();
@@ -71,6 +75,7 @@ private:
     Wanted wanted_;
     std::string name_;
     NatsInbox inbox_;
+    PullPace pulls_;
     std::string replyPrefix_;
     std::uint64_t firstNew_ = 0;
     std::uint64_t received_ = 0;  // number of the last delivery
@@ -80,6 +85,7 @@ private:
     std::int64_t awaited_ = 0;  // of the open request
     FeedClock::time_point requestedAt_;
     FeedClock::time_point requestOver_;
+    bool isShortRequest_ = false;
     FeedClock::time_point answerDue_;
     std::deque<Receipt> receipts_;
     struct {

@@ -50,6 +50,10 @@ public:
     const LogBounds& bounds() const { return bounds_; }
     const std::string& waitingFor() const { return outage_.reason; }
     bool isActive() const { return active_; }
+    std::optional<Nanos> timeToRequest() const
+    {
+        return isAttached() ? consumer().timeToRequest() : std::nullopt;
+    }
     std::optional<MessageRetention> retention() const { return kind_.retention; }
 
 private:
@@ -173,15 +177,15 @@ Status NatsReader::attach()
     FS_TRY_STATUS(checkLog());
     const std::uint64_t end = options_.stopOf(id_, bounds_.end);
     if (options_.finishAtEnd) stopAt_ = std::min(stopAt_.value_or(end), end);
-    jsOptions* const patience = outage_.election.options();
+    NatsConsumer::Wanted wanted{id_.topic, subject_, {}, next(), outage_.election.options()};
+    wanted.readPeriod = options_.readPeriod;
     if (!options_.group.empty()) {
-        const std::string name =
-            options_.group + (sharesStream() ? '-' + std::to_string(id_.number) : "");
-        FS_TRY(durable_,
-               NatsConsumer::open(*client_, {id_.topic, subject_, name, next(), patience}));
+        NatsConsumer::Wanted named = wanted;
+        named.durable = options_.group + (sharesStream() ? '-' + std::to_string(id_.number) : "");
+        FS_TRY(durable_, NatsConsumer::open(*client_, std::move(named)));
     }
     if (!durable_ || durable_->firstNew() > next()) {
-        FS_TRY(replay_, NatsConsumer::open(*client_, {id_.topic, subject_, {}, next(), patience}));
+        FS_TRY(replay_, NatsConsumer::open(*client_, std::move(wanted)));
     }
     wasAttached_ = true;
     drained_ = false;
@@ -427,6 +431,9 @@ Status NatsFeed::read(bool room)
         FS_TRY_STATUS(reader.step(room, single ? out_.blockingPatience() : 0ms));
     const bool found = out_.records() > before;
     pause_ = single ? 0ms : found ? 1ms : std::min<Nanos>(pause_ + 1ms, out_.patience() / 2);
+    for (const NatsReader& reader : readers_)
+        if (const auto time = room ? reader.timeToRequest() : std::nullopt)
+            pause_ = std::min(pause_, std::max<Nanos>(*time, 1ms));
     if (single || !out_.options().timed || out_.options().finishAtEnd) return {};
     for (NatsReader& reader : readers_)
         if (found || reader.isActive()) FS_TRY_STATUS(reader.renewEnd());

@@ -61,6 +61,8 @@ struct SourceDoors {
     std::uint32_t dataFormat = kDataFormat;  // see SourceRequest
     LogSink log = {};        // for what a source creates or leaves on a server; may be empty
     bool runsAlone = false;  // no other process can take the source over
+    // While rows flow, the edge reads at multiples of this period on the wall clock. 0: at once.
+    Nanos readPeriod{0};
 };
 
 inline std::uint32_t SourceRequest::dataFormat() const

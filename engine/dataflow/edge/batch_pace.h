@@ -11,11 +11,14 @@ namespace foreshard {
 class BatchPace {
 public:
     static constexpr Nanos kPeriodPerStage = 20ms;
+    static constexpr Nanos kPeriodPerMessage = 5ms;  // a message costs a quarter of a stage
 
-    // A short pipeline has inexpensive batches, and does not use its whole budget.
-    static Nanos periodOf(Nanos budget, std::size_t stages)
+    // A short pipeline has inexpensive batches, and does not use its whole budget. `messages`: that
+    // one partition sends through the broker for a batch.
+    static Nanos periodOf(Nanos budget, std::size_t stages, std::size_t messages = 0)
     {
-        return std::min(budget, kPeriodPerStage * static_cast<std::int64_t>(stages));
+        return std::min(budget, kPeriodPerStage * static_cast<std::int64_t>(stages)
+                                    + kPeriodPerMessage * static_cast<std::int64_t>(messages));
     }
 
     BatchPace() = default;

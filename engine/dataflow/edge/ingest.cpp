@@ -7,6 +7,7 @@
 #include "engine/common/env/tick_timer.h"
 #include "engine/connectors/source/pipe_resume.h"
 #include "engine/connectors/source/row_origins.h"
+#include "engine/dataflow/edge/batch_period.h"
 
 #include <algorithm>
 #include <utility>
@@ -145,17 +146,16 @@ Status Ingest::open(PushQueue* pushed)
                                        pipeline_.workers(), [this] { pollStages(); }},
                                       position_));
     const sql::Plan* const plan = stages_ ? &stages_->cutter().plan() : nullptr;
+    if (plan != nullptr) reading_.pace = {batchPeriodOf(options_, *plan), plan->sources.size()};
     pipeline_.reader().requestNotices(
         [&strand = env_.strand, task = lifetime_.guard([this] { reading_.timer->noteInput(); })] {
             strand.post(task);
-        });
+        },
+        reading_.pace.period());
     FS_TRY_STATUS(pipeline_.open(boxes_, pushed, timeRulesOf(options_, plan)));
     FS_TRY(reading_.clocks, TableClocks::of(reading_.shuffled ? withoutOwnTime(options_) : options_,
                                             plan, position_));
     if (!stages_) time_ = StreamTimeCore(job.reachMs(), position_);
-    if (plan != nullptr)
-        reading_.pace = {BatchPace::periodOf(options_.latencyBudget, plan->stages.size()),
-                         plan->sources.size()};
     const bool isAnnounced = pipeline_.reader().announcesArrivals();
     if (isAnnounced && options_.partition.isPartitioned() && !pipeline_.reader().watchesFiles())
         reading_.timer->allowRests(job.reachMs() > 0 ? kRestWithWindows : TickTimer::kIdlePeriod);

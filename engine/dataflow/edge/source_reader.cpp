@@ -15,7 +15,7 @@ SourceReader::SourceReader(const Env& env, const EdgeOptions& options)
 }
 
 // The sources of a job with several are only visible while they are opened.
-void SourceReader::requestNotices(std::function<void()> notice)
+void SourceReader::requestNotices(std::function<void()> notice, Nanos readPeriod)
 {
     // A shuffled source also polls its inbox, and a paced one its clock.
     if (!doors_ || needsShuffledSource(options_) || options_.ratePerSecond > 0) return;
@@ -32,6 +32,7 @@ void SourceReader::requestNotices(std::function<void()> notice)
     if (watch_) notifiers_ += paths.size();
     if (!doors_->openBroker) return;
     doors_ = std::make_shared<SourceDoors>(*doors_);
+    doors_->readPeriod = readPeriod;
     doors_->openBroker = [this, notice = std::move(notice)](const SourceRequest& request) {
         Result<std::unique_ptr<Source>> source = options_.doors->openBroker(request);
         auto* const notifier =

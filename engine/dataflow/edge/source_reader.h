@@ -33,7 +33,7 @@ public:
     Status open(BoxStore& boxes, SourceHelp help);
     // As ArrivalNotifier::announceArrivals(). The Intake announces pushed input. REQUIRES: before
     // open().
-    void requestNotices(std::function<void()> notice);
+    void requestNotices(std::function<void()> notice, Nanos readPeriod);
     // All input is announced, so that the edge need not poll for it.
     bool announcesArrivals() const;
     // The notices for files are only hints.

@@ -1,1 +1,2 @@
 fs_add_test(tst_broker_words SOURCES tst_broker_words.cpp DEPENDS fs_engine_broker_source fs_engine_drivers)
+fs_add_test(tst_pull_pace SOURCES tst_pull_pace.cpp DEPENDS fs_engine_broker_source)

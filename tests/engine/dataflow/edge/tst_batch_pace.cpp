@@ -16,6 +16,8 @@ private Q_SLOTS:
         QCOMPARE(BatchPace::periodOf(250ms, 2), Nanos{40ms});
         QCOMPARE(BatchPace::periodOf(250ms, 30), Nanos{250ms});
         QCOMPARE(BatchPace::periodOf(0ms, 30), Nanos{0});
+        QCOMPARE(BatchPace::periodOf(250ms, 2, 3), Nanos{55ms});
+        QCOMPARE(BatchPace::periodOf(250ms, 2, 300), Nanos{250ms});
     }
 
     void fewRows_delayTheNextRead_untilAMultipleOfThePeriod()
