@@ -163,6 +163,7 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
         {Mutant::kIgnoreQuietInput, kPartitioned},
         {Mutant::kIgnoreFence, kPartitioned},
         {Mutant::kApplyParcelTwice, kPartitioned},
+        {Mutant::kConfirmOwnRowsEarly, kPartitioned},
         {Mutant::kSavepointBeforeDrain, kPartitioned},
         {Mutant::kFollowOwnTail, "moves"},
         {Mutant::kDeltaKeepsDeleted, "moves"},

@@ -39,6 +39,7 @@ enum class Mutant : std::uint8_t {
     kIgnoreFence,               // a writer of a partition log continues after a successor's claim
     kSavepointBeforeDrain,      // a job's savepoint is taken while rows are in a shuffle
     kApplyParcelTwice,          // the rows of a repeated parcel are not dropped
+    kConfirmOwnRowsEarly,       // an output is confirmed before its own partition logs its rows
     kIgnoreLogEnd,              // a worker claims a log that is shorter than it is known to be
     kIgnoreParcelGap,           // a receiver accepts a parcel whose predecessor is lost
     kCopyWithoutSync,           // an entry takes effect before its local copy is durable
@@ -85,7 +86,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 45> kMutantNames{{
+inline constexpr std::array<MutantName, 46> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -107,6 +108,7 @@ inline constexpr std::array<MutantName, 45> kMutantNames{{
     {Mutant::kIgnoreFence, "ignore-fence"},
     {Mutant::kSavepointBeforeDrain, "savepoint-before-drain"},
     {Mutant::kApplyParcelTwice, "apply-parcel-twice"},
+    {Mutant::kConfirmOwnRowsEarly, "confirm-own-rows-early"},
     {Mutant::kIgnoreLogEnd, "ignore-log-end"},
     {Mutant::kIgnoreParcelGap, "ignore-parcel-gap"},
     {Mutant::kCopyWithoutSync, "copy-without-sync"},

@@ -28,6 +28,12 @@ public:
     bool isProbeDue() const;
     // Notes the newest parcel that each inbox has stored.
     void addSent(ShuffleProgress& progress) const;
+    // Whether this writer's newest stamped parcel to `partition` has that number.
+    bool isNewest(std::size_t partition, ParcelNumber number) const
+    {
+        const Destination& to = destinations_.at(partition);
+        return to.probePause > 0ns && to.sent == number;
+    }
     bool isIdle() const { return unstored_ == 0; }
     // This sender has used up its share of an inbox, and may send marks but no rows. poll() then
     // runs rounds of its own that ask how far the receiver has trimmed.

@@ -13,17 +13,22 @@ SenderMark markOfParcel(const Parcel& parcel)
     return in.ok() ? mark : SenderMark{};
 }
 
-// A held parcel keeps the topic from being trimmed, for which another sender may be waiting. So a
-// parcel that changes nothing for the readers passes.
-bool RoundAlignment::mustWait(const Parcel& parcel, std::uint64_t closed,
-                              const SenderMark& known) const
+bool isOfLaterRound(const Parcel& parcel, std::uint64_t closed, const SenderMark& known)
 {
-    if (std::ranges::find(held_, parcel.sender, &Parcel::sender) != held_.end()) return true;
     if (known.round.ended <= closed || parcel.payload.empty()) return false;
     NumberReader in(parcel.payload);
     const SenderMark mark = SenderMark::read(in);
     return !in.rest().empty() || mark.watermarkMs > known.watermarkMs
            || mark.round.ended > known.round.ended || (mark.ended && !known.ended);
+}
+
+// A held parcel keeps the topic from being trimmed, for which another sender may be waiting. So a
+// parcel that changes nothing for the readers passes.
+bool RoundAlignment::mustWait(const Parcel& parcel, std::uint64_t closed,
+                              const SenderMark& known) const
+{
+    return std::ranges::find(held_, parcel.sender, &Parcel::sender) != held_.end()
+           || isOfLaterRound(parcel, closed, known);
 }
 
 Status RoundAlignment::add(Parcel parcel, std::uint64_t closed, ShuffleProgress& progress,

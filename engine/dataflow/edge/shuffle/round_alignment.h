@@ -8,6 +8,9 @@ namespace foreshard {
 
 // The default mark for a parcel without content.
 SenderMark markOfParcel(const Parcel& parcel);
+// Whether the parcel changes something for the readers after a round that they have not closed.
+// `known`: the sender's mark before the parcel.
+bool isOfLaterRound(const Parcel& parcel, std::uint64_t closed, const SenderMark& known);
 
 class RoundAlignment {
 public:

@@ -75,15 +75,17 @@ StageSender::StageSender(const ShuffleLink& link, const sql::Stage& stage, Worke
       stage_(stage),
       workers_(workers),
       outbox_(link, writer, logged.rowsSent == 0, logged),
+      own_(link.partition.index),
       marks_(link.partition.count)
 {
 }
 
-Result<std::vector<StageOutput>> StageSender::poll()
+Status StageSender::poll()
 {
     FS_TRY_STATUS(status_);
     FS_TRY_STATUS(outbox_.poll());
-    return isIdle() ? std::exchange(outputs_, {}) : std::vector<StageOutput>();
+    if (isIdle()) own_.noteSent(std::exchange(outputs_, {}));
+    return {};
 }
 
 bool StageSender::wantsRound(bool isFull) const
@@ -96,9 +98,10 @@ bool StageSender::hasSent(const SenderMark& mark) const
     return isIdle() && std::ranges::all_of(marks_, [&](const auto& one) { return one == mark; });
 }
 
-void StageSender::send(std::vector<StageOutput> outputs, const SenderMark& mark)
+void StageSender::send(std::vector<StageOutput> outputs, const SenderMark& mark, bool keepsOwn)
 {
     FS_CHECK(isIdle());
+    keepsOwn_ = keepsOwn;
     // All partitions wait for the end of a round. That message usually announces its start in time.
     const RoundMark before = std::exchange(round_, mark.round);
     if (before.ended != round_.ended)
@@ -129,13 +132,18 @@ void StageSender::send(std::vector<StageOutput> outputs, const SenderMark& mark)
 void StageSender::append(std::vector<Bytes> payloads, const SenderMark& mark)
 {
     FS_CHECK(payloads.size() == marks_.size());
+    Bytes& own = payloads[link_.partition.index];
+    const bool hasOwnRows = !own.empty();
     const bool marksAreDue = link_.strand.now() >= marksAt_;
     if (marksAreDue) marksAt_ = link_.strand.now() + Outbox::kMarkEvery;
     for (std::size_t to = 0; to < payloads.size(); ++to) {
         if (payloads[to].empty() && marksAreDue && marks_[to] != mark) mark.write(payloads[to]);
         if (!payloads[to].empty()) marks_[to] = mark;
     }
+    const bool keeps = keepsOwn_ && !own.empty();
+    if (keeps) own_.add(std::exchange(own, {}), hasOwnRows);
     outbox_.send(std::move(payloads));
+    if (keeps) link_.wake();
 }
 
 }  // namespace foreshard

@@ -1,6 +1,6 @@
 #include "engine/dataflow/edge/shuffle/stage_shuffles.h"
 
-#include "engine/dataflow/edge/batch_pace.h"
+#include "engine/dataflow/edge/batch_period.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
 
 #include <algorithm>
@@ -108,10 +108,30 @@ void StageShuffles::noteRounds()
 bool StageShuffles::awaitsEndOfRound(std::size_t stage) const
 {
     const auto& outputs = context_.exchange.queue(stage).outputs;
-    const Nanos period =
-        BatchPace::periodOf(context_.options.latencyBudget, context_.plan.stages.size());
+    const Nanos period = batchPeriodOf(context_.options, context_.plan);
     return !outputs.empty() && context_.rounds.isReceiving(stage)
            && context_.env.strand.now() - outputs.front().receivedAt < period / 3;
+}
+
+void StageShuffles::takeStored(std::size_t stage)
+{
+    Shuffle& shuffle = shuffles_.at(stage);
+    const std::size_t copies =
+        context_.plan.stages[stage].broadcasts ? shuffle.progress.senders.size() : 1;
+    for (const StageOutput& output : shuffle.sender.own().takeStored()) {
+        stored_[output.shard] = output.n;
+        storedBytes_ += output.packed.size();
+        shuffle.progress.rowsSent += copies * output.rows;
+    }
+}
+
+// Own rows must not overtake earlier ones in the topic. If the readers lag, the topic buffers them.
+bool StageShuffles::mayKeepOwnRows(const Shuffle& shuffle) const
+{
+    const std::size_t self = context_.options.partition.index;
+    return shuffle.sender.outbox().isNewest(self, shuffle.newest().senders[self].receipt.number)
+           && !shuffle.inbox.hasBacklog()
+           && shuffle.sender.own().bytes() < context_.options.batchBytes / 2;
 }
 
 Status StageShuffles::poll()
@@ -119,14 +139,8 @@ Status StageShuffles::poll()
     const std::uint64_t batchBytes = context_.options.batchBytes;
     for (auto& [stage, shuffle] : shuffles_) {
         FS_TRY_STATUS(shuffle.inbox.poll());
-        FS_TRY(const std::vector<StageOutput> stored, shuffle.sender.poll());
-        const std::size_t copies =
-            context_.plan.stages[stage].broadcasts ? shuffle.progress.senders.size() : 1;
-        for (const StageOutput& output : stored) {
-            stored_[output.shard] = output.n;
-            storedBytes_ += output.packed.size();
-            shuffle.progress.rowsSent += copies * output.rows;
-        }
+        FS_TRY_STATUS(shuffle.sender.poll());
+        takeStored(stage);
         const bool isFull = context_.exchange.queue(stage).bytes >= batchBytes / 2;
         if (!shuffle.sender.wantsRound(isFull) || (!isFull && awaitsEndOfRound(stage))) continue;
         shuffle.taken = context_.exchange.take(
@@ -139,7 +153,7 @@ Status StageShuffles::poll()
     return {};
 }
 
-void StageShuffles::send(std::int64_t streamMs, bool inputEnded)
+void StageShuffles::send(std::int64_t streamMs, bool inputEnded, bool stopped)
 {
     trailsOthers_ = !inputEnded && streamMs < others_.streamMs;
     for (auto& [stage, shuffle] : shuffles_) {
@@ -155,7 +169,8 @@ void StageShuffles::send(std::int64_t streamMs, bool inputEnded)
                                 && durableMs >= completeMs && !hasOpenRound,
                             round});
         if (shuffle.sender.isIdle())
-            shuffle.sender.send(std::exchange(shuffle.taken, {}), shuffle.mark);
+            shuffle.sender.send(std::exchange(shuffle.taken, {}), shuffle.mark,
+                                !stopped && mayKeepOwnRows(shuffle));
     }
 }
 
@@ -169,12 +184,16 @@ Result<std::vector<StageOutput>> StageShuffles::receive(std::size_t stage, bool 
     const auto mayTake = [&](const ShuffleProgress& progress) {
         return !shuffle.inbox.isEmpty() && !haveAllEnded(progress, rounds.closedAfter(stage));
     };
-    const auto& newest = shuffle.blocks.empty() ? shuffle.progress : shuffle.blocks.back();
-    if (!shuffle.alignment.canResume(rounds.closedAfter(stage))
-        && (!mayTake(newest) || (onlyFull && !shuffle.inbox.hasBacklog())))
-        return outputs;
-    ShuffleProgress next = newest;
-    FS_TRY_STATUS(shuffle.alignment.resume(rounds.closedAfter(stage), next, outputs));
+    OwnRows& own = shuffle.sender.own();
+    const bool isFull = shuffle.inbox.hasBacklog() || own.bytes() > context_.options.batchBytes / 4;
+    const bool hasParcels = (bytesMax > 0 && mayTake(shuffle.newest()))
+                            || own.canReceive(rounds.closedAfter(stage), shuffle.newest());
+    const bool resumes = bytesMax > 0 && shuffle.alignment.canResume(rounds.closedAfter(stage));
+    if (!resumes && (!hasParcels || (onlyFull && !isFull))) return outputs;
+    ShuffleProgress next = shuffle.newest();
+    // Any own rows in the topic are newer than those in memory.
+    FS_TRY_STATUS(own.receive(rounds.closedAfter(stage), next, outputs));
+    if (resumes) FS_TRY_STATUS(shuffle.alignment.resume(rounds.closedAfter(stage), next, outputs));
     for (std::uint64_t bytes = 0; mayTake(next) && bytes < bytesMax;) {
         Parcel parcel = shuffle.inbox.take();
         bytes += parcel.payload.size();
@@ -189,7 +208,7 @@ Result<std::vector<StageOutput>> StageShuffles::receive(std::size_t stage, bool 
     // Marks without rows count as soon as the rows before them do.
     const bool countsNow = outputs.empty() && shuffle.blocks.empty();
     if (!outputs.empty() || countsNow) shuffle.blocks.emplace_back();
-    shuffle.blocks.back() = std::move(next);
+    shuffle.blocks.back() = {std::move(next), own.received()};
     if (countsNow) appended(stage);
     context_.wake();
     return outputs;
@@ -199,9 +218,12 @@ void StageShuffles::appended(std::size_t stage)
 {
     Shuffle& shuffle = shuffles_.at(stage);
     FS_CHECK(!shuffle.blocks.empty());
-    shuffle.blocks.front().rowsSent = shuffle.progress.rowsSent;
-    shuffle.progress = std::move(shuffle.blocks.front());
+    Received& block = shuffle.blocks.front();
+    block.progress.rowsSent = shuffle.progress.rowsSent;
+    shuffle.progress = std::move(block.progress);
+    shuffle.sender.own().noteLogged(block.ownParcels);
     shuffle.blocks.pop_front();
+    takeStored(stage);
     noteSenders(stage);
     noteRounds();
 }
@@ -234,14 +256,15 @@ bool StageShuffles::awaitsSenders() const
     for (const auto& [stage, shuffle] : shuffles_) {
         if (shuffle.inbox.hasBacklog()) return false;
         const std::uint64_t closed = context_.rounds.closedAfter(stage);
+        const bool hasOwn = !shuffle.sender.own().isEmpty();
         const bool hasSent = context_.rounds.rules().stages[stage].takesPart
                                  ? context_.rounds.markOf(stage).ended > closed
-                                 : !shuffle.sender.isIdle() || !shuffle.inbox.isEmpty();
+                                 : !shuffle.sender.isIdle() || !shuffle.inbox.isEmpty() || hasOwn;
         for (std::uint32_t i = 0; hasSent && i < shuffle.progress.senders.size(); ++i) {
             const SenderMark& mark = shuffle.progress.senders[i].mark;
-            awaits =
-                awaits
-                || (!mark.ended && mark.round.ended <= closed && !shuffle.inbox.hasParcelOf(i));
+            const bool hasParcel =
+                shuffle.inbox.hasParcelOf(i) || (hasOwn && i == context_.options.partition.index);
+            awaits = awaits || (!mark.ended && mark.round.ended <= closed && !hasParcel);
         }
     }
     return awaits;
@@ -287,6 +310,7 @@ bool StageShuffles::isDrained(bool stopped) const
     return stored_.empty() && std::ranges::all_of(shuffles_, [stopped](const auto& one) {
                const Shuffle& shuffle = one.second;
                return shuffle.blocks.empty() && shuffle.sender.isIdle()
+                      && shuffle.sender.own().isDrained()
                       && (stopped || (shuffle.mark.ended && shuffle.sender.hasSent(shuffle.mark)));
            });
 }
@@ -301,7 +325,7 @@ void StageShuffles::describe(SourceSnapshot& source, bool finished) const
         sight.rowsReceived += shuffle.batches.front().rowsReceived;
         sight.bytesSent += shuffle.sender.outbox().bytesSent();
         sight.busy = sight.busy || shuffle.batches.size() > 1 || !shuffle.inbox.isCaughtUp()
-                     || !shuffle.sender.hasSent(shuffle.mark);
+                     || !shuffle.sender.own().isEmpty() || !shuffle.sender.hasSent(shuffle.mark);
         if (sight.slowest == 0) sight.slowest = shuffle.progress.slowest();
         for (const std::string& text :
              {shuffle.sender.outbox().problem(), shuffle.inbox.problem()}) {

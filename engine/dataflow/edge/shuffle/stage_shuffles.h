@@ -32,10 +32,10 @@ public:
     // Takes the outputs for the next rounds. Call WatermarkCore::advance() and then send().
     Status poll();
     // `streamMs`: see SenderMark.
-    void send(std::int64_t streamMs, bool inputEnded);
+    void send(std::int64_t streamMs, bool inputEnded, bool stopped);
 
     // The next block of rows for the readers of the stage; may be empty. `onlyFull`: a small
-    // block waits for more rows. The block exceeds `bytesMax` by less than one parcel.
+    // block waits for more rows. The topic's part exceeds `bytesMax` by less than one parcel.
     Result<std::vector<StageOutput>> receive(std::size_t stage, bool onlyFull,
                                              std::uint64_t bytesMax);
     // The stage's oldest block joins the batch.
@@ -70,22 +70,33 @@ private:
         std::int64_t watermarkMs = kNoTime;  // of the stage that sends
         std::uint64_t reservedRound = 0;
     };
+    // After a block that is being cut.
+    struct Received {
+        ShuffleProgress progress;
+        std::uint64_t ownParcels = 0;
+    };
     struct Shuffle {
         Shuffle(const Context& context, const ShuffleLink& link);
+        const ShuffleProgress& newest() const
+        {
+            return blocks.empty() ? progress : blocks.back().progress;
+        }
 
         ShuffleProgress& progress;
         StageSender sender;
         Inbox inbox;
         RoundAlignment alignment;
         SenderMark mark;
-        std::vector<StageOutput> taken;      // between poll() and send()
-        std::deque<ShuffleProgress> blocks;  // the progress after each block that is being cut
-        std::deque<Logged> batches;          // the newest durable one and those after it
+        std::vector<StageOutput> taken;  // between poll() and send()
+        std::deque<Received> blocks;
+        std::deque<Logged> batches;  // the newest durable one and those after it
     };
 
     Logged loggedOf(std::size_t stage) const;
     void noteSenders(std::size_t stage);
     void noteRounds();
+    void takeStored(std::size_t stage);
+    bool mayKeepOwnRows(const Shuffle& shuffle) const;
     bool awaitsEndOfRound(std::size_t stage) const;
     bool hasUnloggedProgress() const;
 

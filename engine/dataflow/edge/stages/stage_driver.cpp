@@ -3,7 +3,7 @@
 #include "engine/common/model/addresses.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/stage_mark.h"
-#include "engine/dataflow/edge/batch_pace.h"
+#include "engine/dataflow/edge/batch_period.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/dataflow/edge/table_clocks.h"
 #include "engine/query/pipeline/plan_codec.h"
@@ -134,7 +134,7 @@ StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress prog
       rounds_(cutter_.plan(), progress_, watermarks_),
       clockMs_(resumedClockMs(cutter_.plan(), progress_)),
       tables_(cutter_.plan(), context_.options.schema, timeRulesOf(context_.options, nullptr)),
-      nextBatch_(BatchPace::periodOf(context_.options.latencyBudget, progress_.stages.size()) / 3)
+      nextBatch_(batchPeriodOf(context_.options, cutter_.plan()) / 3)
 {
     FS_CHECK(progress_.stages.size() == cutter_.plan().stages.size());
     for (std::size_t stage = 0; stage < progress_.stages.size(); ++stage)
@@ -275,10 +275,11 @@ Status StageDriver::cutOutputs(std::size_t stage, const Input& input, Routing ro
     const std::uint64_t bytes = std::min(grant.bytes, context_.options.batchBytes);
     // The pace does not count a block that is still being cut.
     const bool waits = bytes < context_.options.batchBytes && pipeline.blocks() > 0;
-    if (input.stopped || !grant.isOpen || waits
-        || !hasRoomAfter(pipeline, stage, watermarks_, context_.options))
+    if (!grant.isOpen || waits || !hasRoomAfter(pipeline, stage, watermarks_, context_.options))
         return {};
-    FS_TRY(std::vector<StageOutput> outputs, shuffles_->receive(stage, isWriting(stage), bytes));
+    // After a stop, the topic keeps its rows.
+    FS_TRY(std::vector<StageOutput> outputs,
+           shuffles_->receive(stage, isWriting(stage), input.stopped ? 0 : bytes));
     if (!outputs.empty()) pipeline.start(std::move(outputs), routing);
     return {};
 }
@@ -334,7 +335,8 @@ Status StageDriver::advance(const Input& input, const Routing& routing)
     } while (rounds_.close());
     sendToSink(rounds_.commits(), context_.env.network);
     if (shuffles_)
-        shuffles_->send(std::min(input.streamMs, input.latestMs), input.over && !input.stopped);
+        shuffles_->send(std::min(input.streamMs, input.latestMs), input.over && !input.stopped,
+                        input.stopped);
     if (nextBatch_.isWaiting()
         && nextBatch_.keepWaiting(now, mayWait && shuffles_ && shuffles_->awaitsSenders()))
         return {};
