@@ -151,6 +151,8 @@ void addServeCommand(CLI::App& app, int&)
     command
         ->add_option("--protocol", machine.protocol, "for tests: advertise this protocol version")
         ->check(CLI::Range(1U, 1000U));
+    addOption(*command, "--await-machines N", machine.awaitedMachines,
+              "a new cluster assigns its partitions when so many nodes run, or after 15 s");
     CLI::Option* const worker =
         addOption(*command, "--worker N", flags->worker,
                   "internal: a machine starts the worker of this partition");

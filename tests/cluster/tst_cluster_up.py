@@ -103,6 +103,7 @@ class ClusterUp(ProgramTest):
         status = json.loads(self.call(*printed["Status"][1:], "--json").stdout)
         self.assertCountEqual([(one["machine"], one["state"]) for one in status["partitions"]],
                               [("m0", "running"), ("m1", "running"), ("m2", "running")])
+        self.assertEqual([one["epoch"] for one in status["partitions"]], [1] * 3)  # none has moved
         self.assertEqual(printed["Results"][1:], ["results", "--data", f"{self.cluster}/m0"])
         self.assertEqual(printed["Console"][1:], ["--connect", f"ipc://{self.cluster}/m0/ctl.sock"])
         self.assert_results(self.orders)

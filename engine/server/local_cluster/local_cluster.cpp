@@ -79,6 +79,9 @@ private:
         std::vector<std::string> command{commandLineProgram(), "serve", "--data",
                                          folder_.machine(index).path};
         if (servesViews) command.insert(command.end(), {"--pg-listen", controls_.pgListen});
+        const std::uint32_t machines = stored_.layout.machines;
+        if (index == 0 && !stored_.roster.awaitsJob && !folder_.hasJoined(machines - 1))
+            command.insert(command.end(), {"--await-machines", std::to_string(machines)});
         return launcher_.startMachine(service, std::move(command));
     }
 

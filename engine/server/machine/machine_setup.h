@@ -30,7 +30,8 @@ struct MachineOptions {
     std::function<bool()> stopAsked;  // does not wait
     LogSink log;                      // on any thread
     bool verbose = false;
-    bool refusesTasks = false;  // see engine/server/deploy/task_runner.h
+    bool refusesTasks = false;          // see engine/server/deploy/task_runner.h
+    std::uint32_t awaitedMachines = 0;  // see Coordinator::awaitMachines()
 };
 
 Status checkListen(const MachineOptions& options, const Machine& self);

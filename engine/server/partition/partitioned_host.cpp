@@ -224,6 +224,7 @@ private:
                                           options_.protocol};
         machine.balance = named<BalanceMode>(words.balance).value_or(BalanceMode::kOff);
         machine.log = options_.log;
+        machine.awaitedMachines = options_.awaitedMachines;
         machine.services = {makeInvitationService, makeLogRelay};
         machine.onRoster = [this](const Roster& roster) { follower_.offer(roster); };
         machine.onNoLeader = [this] {

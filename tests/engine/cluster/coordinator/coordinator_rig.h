@@ -56,6 +56,7 @@ struct WorkerScript {
     std::uint64_t sinkRows = 0;
     std::function<void(HistoryEntry)> onHistory;
     std::vector<MakeCoordinatorService> services;
+    std::uint32_t awaitedMachines = 0;
     int starts = 0;
 };
 
@@ -71,7 +72,8 @@ struct ScriptedMachine final : Network, PartitionWorkers {
                   {.self = self,
                    .roster = roster,
                    .onHistory = shared.onHistory,
-                   .services = shared.services},
+                   .services = shared.services,
+                   .awaitedMachines = shared.awaitedMachines},
                   *this)
     {
         FS_CHECK(machine.start().ok());

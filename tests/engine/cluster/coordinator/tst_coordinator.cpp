@@ -43,6 +43,20 @@ private Q_SLOTS:
         QVERIFY(!decodePartitionTable(seal(999, openEnvelope(stored).value().payload)).ok());
     }
 
+    void newCluster_waitsForItsMachines_butNotForEver()
+    {
+        for (const bool lastArrives : {true, false}) {
+            CoordinatorRig rig("");
+            rig.awaitedMachines = 4;
+            for (const char name : {'a', 'b', 'c'})
+                rig.boot(name);
+            QCOMPARE(rig.countsAfter(10s), "0000");
+            if (lastArrives) rig.boot('d');
+            QCOMPARE(rig.countsAfter(lastArrives ? 2s : 10s), lastArrives ? "2222" : "3320");
+            QCOMPARE(rig.starts, 8);
+        }
+    }
+
     void machine_isReady_onlyWhileItsWorkersRun()
     {
         CoordinatorRig rig;
