@@ -36,7 +36,8 @@ std::chrono::milliseconds FeedWriter::blockingPatience() const
     const bool isIdle = options_.share.isPartitioned() && !options_.finishAtEnd
                         && FeedClock::now() - pushedAt_ >= kIdleAfter && state_.waitingFor.empty()
                         && std::ranges::none_of(state_.partitions, &LogPartition::waits);
-    return isIdle ? std::max(patience(), std::min(kIdlePatience, options_.refresh)) : patience();
+    return isIdle ? std::max(patience(), std::min(kIdlePatience, options_.periods.refresh))
+                  : patience();
 }
 
 Status FeedWriter::begin(const std::map<PartitionId, LogBounds>& logs)

@@ -58,7 +58,7 @@ Status takeRefresh(const Option& option, FeedOptions& out)
     if (std::from_chars(option.second.data(), end, millis).ptr != end || millis < 10
         || millis > 600'000)
         return invalid(option, "10 to 600000 milliseconds");
-    out.refresh = std::chrono::milliseconds(millis);
+    out.periods.refresh = std::chrono::milliseconds(millis);
     return {};
 }
 

@@ -47,6 +47,11 @@ struct FeedFields {
     std::vector<std::string> keep;     // fields of the message that go into the row unasked
 };
 
+struct FeedPeriods {
+    std::chrono::milliseconds refresh = 2s;  // between two looks at what the broker has
+    Nanos read{0};                           // not from the URI: see SourceDoors::readPeriod
+};
+
 struct FeedOptions {
     BrokerAddress address;
     std::vector<std::string> topics;  // sorted; of NATS, the stream
@@ -57,7 +62,7 @@ struct FeedOptions {
     std::string group;  // Kafka's group, or the durable consumer of NATS
     bool startAtLatest = false;
     OnLoss onLoss = OnLoss::kStop;
-    std::chrono::milliseconds refresh = 2s;  // between two looks at what the broker has
+    FeedPeriods periods;
     bool timed = false;                      // the job goes by event time
     bool finishAtEnd = false;                // not of the URI
     bool keepOpen = false;                   // a timed run to the end that a later run continues
@@ -68,7 +73,6 @@ struct FeedOptions {
 
     // These are not from the URI.
     PartitionShare share;
-    Nanos readPeriod{0};  // see SourceDoors
     std::map<PartitionId, std::uint64_t> until;  // of a replay: what it reads, and up to where
     bool simulated = false;                      // see FeedFactory
 

@@ -58,7 +58,7 @@ Result<FeedSetup> FeedSetup::of(const std::string& uri, const SourceRequest& req
     FS_TRY(MessageRows rows, MessageRows::make(options, request.schema, which));
     if (const SourceDoors* const doors = request.help.doors) {
         options.share = doors->partition;
-        options.readPeriod = doors->readPeriod;
+        options.periods.read = doors->readPeriod;
     }
     FS_TRY(const RowShaper shaper, RowShaper::make(request.schema, which, EmptyFields::kMissing));
     options.registry.readsRecordName =

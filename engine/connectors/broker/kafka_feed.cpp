@@ -195,7 +195,8 @@ Status KafkaFeed::survey()
     const auto now = FeedClock::now();
     // While one leader keeps it waiting, the others get half of the time.
     const Nanos pause = found.bounds.empty() ? Nanos{0} : now - began;
-    nextSurvey_ = now + std::max<Nanos>(pause, found.isWhole() ? options.refresh : kFeedRetry);
+    nextSurvey_ =
+        now + std::max<Nanos>(pause, found.isWhole() ? options.periods.refresh : kFeedRetry);
     nextShow_ = {};
     trouble_ = found.trouble ? found.trouble->message : "";
     if (found.trouble && !surveyed_) {
@@ -268,7 +269,7 @@ bool KafkaFeed::mayBeOutdated(std::size_t index, const LogBounds& bounds)
     const auto now = FeedClock::now();
     if (!since) since = now;
     if (bounds.end >= place.next || place.missing
-        || now - *since >= kRefreshesUntilTruncated * out_.options().refresh) {
+        || now - *since >= kRefreshesUntilTruncated * out_.options().periods.refresh) {
         since.reset();
         return false;
     }
@@ -283,7 +284,8 @@ Status KafkaFeed::miss(std::size_t index)
     if (!reading.missingSince) reading.missingSince = now;
     reading.trouble = "the cluster does not list it";
     const bool isReported = out_.partitions()[index].place.missing;
-    if (!isReported && now - *reading.missingSince < kRefreshesUntilGone * out_.options().refresh)
+    if (!isReported
+        && now - *reading.missingSince < kRefreshesUntilGone * out_.options().periods.refresh)
         return {};
     reading.phase = Phase::kDone;
     reading.bounds = {};

@@ -165,7 +165,7 @@ Status NatsReader::work(bool room, Nanos patience)
         const bool silent = FeedClock::now() - std::max(deliveredAt_, lookedAt_) >= kFeedWait;
         if (deliveries.empty() && stopAt_ && silent) return look();
     }
-    if (FeedClock::now() - lookedAt_ < options_.refresh) return {};
+    if (FeedClock::now() - lookedAt_ < options_.periods.refresh) return {};
     // look() would wait much longer for a failed server, while another one could serve the stream.
     if (kind_.isClustered && FeedClock::now() - deliveredAt_ >= kActiveFor)
         FS_TRY_STATUS(consumer().checkSilence());
@@ -178,7 +178,7 @@ Status NatsReader::attach()
     const std::uint64_t end = options_.stopOf(id_, bounds_.end);
     if (options_.finishAtEnd) stopAt_ = std::min(stopAt_.value_or(end), end);
     NatsConsumer::Wanted wanted{id_.topic, subject_, {}, next(), outage_.election.options()};
-    wanted.readPeriod = options_.readPeriod;
+    wanted.readPeriod = options_.periods.read;
     if (!options_.group.empty()) {
         NatsConsumer::Wanted named = wanted;
         named.durable = options_.group + (sharesStream() ? '-' + std::to_string(id_.number) : "");

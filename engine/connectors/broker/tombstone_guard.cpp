@@ -41,7 +41,7 @@ Result<bool> TombstoneGuard::check(std::size_t index, const LogBounds& bounds)
     const std::chrono::seconds behind(std::int64_t{end.atSeconds} - place.syncedAtSeconds);
     // The time advances only with the surveys, and in whole seconds.
     const auto limit =
-        std::max<std::chrono::milliseconds>(*retention, 2s + 4 * out_.options().refresh);
+        std::max<std::chrono::milliseconds>(*retention, 2s + 4 * out_.options().periods.refresh);
     if (behind > limit && place.next < end.offset) return checkBacklog(index, end);
     if (behind > limit / kUpdatesPerRetention) unreachedEnds_.try_emplace(index, end);
     return true;

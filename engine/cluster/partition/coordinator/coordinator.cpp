@@ -3,7 +3,6 @@
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/cluster/partition/coordinator/partition_placement.h"
 #include "engine/common/model/event_logging.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/version_skew.h"
@@ -12,15 +11,12 @@
 #include "engine/common/wire/senders.h"
 #include "engine/control/view/command_reply.h"
 
-#include <utility>
-
 namespace foreshard {
 namespace {
 
 constexpr Nanos kCoordinatorTick = 100ms;
 constexpr std::uint64_t kTicksPerSnapshot = 2;
 constexpr Nanos kSnapshotPeriodMax = 600ms;  // a console takes a longer silence for a failure
-constexpr Nanos kAwaitMachinesMax = 15s;
 constexpr Nanos kCommitWaitMax = 5s;
 constexpr std::uint32_t kExitsBeforeResigning = 4;
 constexpr Nanos kResignAfter = 10s;
@@ -203,19 +199,9 @@ void Coordinator::tick()
     clients_.publish([this] { return *snapshot(); });
 }
 
-bool Coordinator::awaitsMachines() const
-{
-    if (view_.table().version != 0 || view_.now() >= kAwaitMachinesMax) return false;
-    const auto isReady = [this](const auto& one) {
-        return PartitionPlacement::fitness(view_, view_.table(), one.first)
-               == PartitionPlacement::Fitness::kHealthy;
-    };
-    return std::cmp_less(std::ranges::count_if(view_.hosts(), isReady), awaitedMachines_);
-}
-
 void Coordinator::decide()
 {
-    if (hasJob(keeper_.roster(), view_.table()) && !awaitsMachines())
+    if (hasJob(keeper_.roster(), view_.table()))
         core_.decide(keeper_.roster().change.step == GenerationStep::kPreparing);
     commit();
 }
