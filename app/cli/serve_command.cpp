@@ -152,7 +152,9 @@ void addServeCommand(CLI::App& app, int&)
         ->add_option("--protocol", machine.protocol, "for tests: advertise this protocol version")
         ->check(CLI::Range(1U, 1000U));
     addOption(*command, "--await-machines N", machine.awaitedMachines,
-              "a new cluster assigns its partitions when so many nodes run, or after 15 s");
+              "on the first machine of a new cluster: assign the partitions when so many nodes "
+              "run, or after a minute")
+        ->check(CLI::Range(1U, 10'000U));
     CLI::Option* const worker =
         addOption(*command, "--worker N", flags->worker,
                   "internal: a machine starts the worker of this partition");

@@ -9,6 +9,7 @@ import shlex
 import signal
 import socket
 import subprocess
+import time
 import unittest
 
 from partitioned import NatsOrders
@@ -119,6 +120,15 @@ class ClusterUp(ProgramTest):
         self.send(200)
         # The job's relative path still starts where the cluster was created.
         self.finish_up(self.start_up("--data", self.cluster, folder=self.folder / "orders"))
+        self.assert_results(self.orders)
+
+    def test_a_start_that_is_interrupted_during_a_join_resumes(self):
+        process = self.start_up("--sql", "job.sql")
+        while not (self.cluster / "m1").exists() and process.poll() is None:
+            time.sleep(0.002)
+        process.send_signal(signal.SIGINT)
+        process.communicate(timeout=120)
+        self.up()
         self.assert_results(self.orders)
 
     def test_only_missing_processes_start_and_nothing_is_overwritten(self):

@@ -109,9 +109,10 @@ private:
         FS_TRY(const MachineRoles voterRoles, parseRoles("edge,node"));
         const CurvePair pair = newCurvePair();
         const InviteAsked invitation{toHex(pair.open), voterRoles, controls_.timeout / 1ms};
-        const KeyFolder keys = folder_.machine(indexes_.front()).keys();
-        const auto invite = [&] {
-            return askLeader(keys, stored_.roster, invitation, kRequestTimeout);
+        // After an interrupted start, a newcomer's roster may list keys that this machine lacks.
+        const auto invite = [&, first = folder_.machine(indexes_.front())]() -> Result<Roster> {
+            FS_TRY(const Membership own, first.read());
+            return askLeader(first.keys(), own.roster, invitation, kRequestTimeout);
         };
         FS_TRY(const Roster roster, request<Roster>(invite));
         FS_TRY(const Token token, parseToken(tokenText(roster, pair.secret, voterRoles)));

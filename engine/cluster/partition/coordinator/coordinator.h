@@ -19,9 +19,8 @@ public:
                                                       const ControlOptions& options);
     // Call once, right after start(). `network` outlives this object.
     void serve(ServiceNetwork& network, const std::vector<MakeCoordinatorService>& services);
-    // A new cluster waits up to 15 s for so many nodes. Otherwise its first machine would start
-    // every partition, and most of them would move at once.
-    void awaitMachines(std::uint32_t count) { awaitedMachines_ = count; }
+    // See CoordinatorCore.
+    void awaitMachines(std::uint32_t count) { core_.awaitMachines(count); }
     ~Coordinator();
     Coordinator(const Coordinator&) = delete;
     Coordinator& operator=(const Coordinator&) = delete;
@@ -40,7 +39,6 @@ private:
     Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options, PartitionTable table);
     void tick();
     void decide();
-    bool awaitsMachines() const;
     bool hasStatus() const;
     bool shouldResign() const;
     void commit(const std::function<void()>& then = {});
@@ -73,7 +71,6 @@ private:
         std::uint64_t count = 0;
         Instant nextEvent;
     } refusals_;
-    std::uint32_t awaitedMachines_ = 0;
     bool failed_ = false;
     struct {
         std::vector<std::unique_ptr<CoordinatorService>> all;

@@ -52,7 +52,7 @@ private Q_SLOTS:
                 rig.boot(name);
             QCOMPARE(rig.countsAfter(10s), "0000");
             if (lastArrives) rig.boot('d');
-            QCOMPARE(rig.countsAfter(lastArrives ? 2s : 10s), lastArrives ? "2222" : "3320");
+            QCOMPARE(rig.countsAfter(lastArrives ? 2s : 55s), lastArrives ? "2222" : "3320");
             QCOMPARE(rig.starts, 8);
         }
     }
