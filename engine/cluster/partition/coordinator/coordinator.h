@@ -19,8 +19,6 @@ public:
                                                       const ControlOptions& options);
     // Call once, right after start(). `network` outlives this object.
     void serve(ServiceNetwork& network, const std::vector<MakeCoordinatorService>& services);
-    // See CoordinatorCore.
-    void awaitMachines(std::uint32_t count) { core_.awaitMachines(count); }
     ~Coordinator();
     Coordinator(const Coordinator&) = delete;
     Coordinator& operator=(const Coordinator&) = delete;

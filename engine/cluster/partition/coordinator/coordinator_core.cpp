@@ -11,7 +11,6 @@ namespace {
 
 constexpr Nanos kMoveWaitMax = 4s;  // for the old worker; the partition log fences it anyway
 constexpr Nanos kWarmUpWaitMax = 10min;
-constexpr Nanos kMachinesWaitMax = 1min;
 constexpr Nanos kSummaryOverdue = 3s;
 constexpr std::uint32_t kTargetExitsMax = 2;
 // More than the exits that one poison record causes.
@@ -69,33 +68,6 @@ CoordinatorCore::Fitness CoordinatorCore::fitness(const std::string& machine) co
     return PartitionPlacement::fitness(view_, draft_, machine);
 }
 
-void CoordinatorCore::awaitMachines(std::uint32_t count)
-{
-    if (count < 2 || draft_.version != 0 || view_.rules().followsLeader) return;
-    awaitedMachines_ = count;
-    events_.push_back(
-        {EventSeverity::kInfo, EventCode::kPartitionAssigned,
-         "the partitions wait up to a minute for " + std::to_string(count) + " machines"});
-}
-
-bool CoordinatorCore::awaitsMachines()
-{
-    if (awaitedMachines_ == 0) return false;
-    const auto ready =
-        static_cast<std::uint32_t>(std::ranges::count_if(view_.hosts(), [this](const auto& one) {
-            return fitness(one.first) == Fitness::kHealthy;
-        }));
-    if (ready < awaitedMachines_) {
-        if (view_.now() < kMachinesWaitMax) return true;
-        events_.push_back({EventSeverity::kWarning, EventCode::kPartitionAssigned,
-                           "only " + std::to_string(ready) + " of "
-                               + std::to_string(awaitedMachines_)
-                               + " machines run: the partitions start without the others"});
-    }
-    awaitedMachines_ = 0;
-    return false;
-}
-
 void CoordinatorCore::decide(bool preparesGeneration)
 {
     if (view_.rules().followsLeader) {
@@ -104,7 +76,7 @@ void CoordinatorCore::decide(bool preparesGeneration)
         return placeUndivided(view_, draft_.rows.front());
     }
     // The view describes the committed table, so the rules wait until the draft has caught up.
-    if (!view_.isComplete() || !view_.hearsQuorum() || !isCommitted() || awaitsMachines()) return;
+    if (!view_.isComplete() || !view_.hearsQuorum() || !isCommitted()) return;
     forgetAbsentMachines();
     overtakeEpochs();
     for (PartitionAssignment& row : draft_.rows) {

@@ -19,9 +19,6 @@ public:
     };
 
     explicit CoordinatorCore(CoordinatorView& view);
-    // A new cluster waits up to a minute for so many nodes. Otherwise its first machine would start
-    // every partition, and most of them would move at once.
-    void awaitMachines(std::uint32_t count);
 
     // A partition's new worker writes to its log, which fails the switch to another generation. So
     // only necessary moves begin while `preparesGeneration`.
@@ -47,7 +44,6 @@ private:
 
     PartitionPlacement placement() const { return {view_, draft_}; }
     Fitness fitness(const std::string& machine) const;
-    bool awaitsMachines();
     void forgetAbsentMachines();
     void overtakeEpochs();
     void failOver(PartitionAssignment& row);
@@ -74,7 +70,6 @@ private:
     std::vector<Timers> timers_;  // by partition
     Nanos balancedAt_{0};         // when the load was last even, or a partition last moved
     Nanos nextBalance_{0};
-    std::uint32_t awaitedMachines_ = 0;
     bool advised_ = false;
 };
 

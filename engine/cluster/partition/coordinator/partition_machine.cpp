@@ -101,7 +101,6 @@ void PartitionMachine::Parts::followLeadership()
     auto started = Coordinator::start(env, *keeper, control);
     if (!started.ok()) return warn("machine: " + started.error().message);
     coordinator = std::move(*started);
-    coordinator->awaitMachines(options.awaitedMachines);
     coordinator->serve(router.services(), options.services);
     const Term term = control.member->term();
     door.lead(term);

@@ -16,6 +16,11 @@ public:
     void add(Bytes payload, bool hasRows);
     bool isEmpty() const { return waiting_.empty(); }
     std::uint64_t bytes() const { return bytes_; }
+    // receive() ignores the ShufflePace, so only a few parcels may wait, however small they are.
+    bool hasRoom(std::uint64_t bytesMax) const
+    {
+        return waiting_.size() < kWaitingMax && bytes_ < bytesMax;
+    }
 
     // `closed`: RoundCore::closedAfter().
     bool canReceive(std::uint64_t closed, const ShuffleProgress& progress) const;
@@ -33,6 +38,8 @@ public:
     bool isDrained() const { return sent_.empty() && lastWithRows_ <= logged_; }
 
 private:
+    static constexpr std::size_t kWaitingMax = 4;
+
     struct Sent {
         std::uint64_t parcels = 0;  // that have to be logged
         std::vector<StageOutput> outputs;

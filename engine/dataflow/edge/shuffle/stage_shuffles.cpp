@@ -131,7 +131,7 @@ bool StageShuffles::mayKeepOwnRows(const Shuffle& shuffle) const
     const std::size_t self = context_.options.partition.index;
     return shuffle.sender.outbox().isNewest(self, shuffle.newest().senders[self].receipt.number)
            && !shuffle.inbox.hasBacklog()
-           && shuffle.sender.own().bytes() < context_.options.batchBytes / 2;
+           && shuffle.sender.own().hasRoom(context_.options.batchBytes / 2);
 }
 
 Status StageShuffles::poll()

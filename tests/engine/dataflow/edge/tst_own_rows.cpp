@@ -42,6 +42,16 @@ private Q_SLOTS:
         QVERIFY(own.isDrained());
     }
 
+    void aSlowReceiver_leavesNoRoom_alsoWithFewBytes()
+    {
+        OwnRows own(kSelf);
+        own.add(payloadOf(1), true);
+        QVERIFY(own.hasRoom(1 << 20) && !own.hasRoom(own.bytes()));
+        for (FrameNo n = 2; n <= 4; ++n)
+            own.add(payloadOf(n), true);
+        QVERIFY(!own.hasRoom(1 << 20));
+    }
+
     void rowsOfALaterRound_waitUntilTheReadersHaveClosedThisOne()
     {
         OwnRows own(kSelf);
