@@ -31,7 +31,7 @@ struct MachineOptions {
     LogSink log;                      // on any thread
     bool verbose = false;
     bool refusesTasks = false;          // see engine/server/deploy/task_runner.h
-    std::uint32_t awaitedMachines = 0;  // see CoordinatorCore::awaitMachines()
+    std::uint32_t awaitedMachines = 0;  // see MachineWait
 };
 
 Status checkListen(const MachineOptions& options, const Machine& self);

@@ -113,11 +113,12 @@ Result<PartitionTable> storedPartitionTable(const ControlState& state)
 }
 
 Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options,
-                         PartitionTable table)
+                         PartitionTable table, std::uint32_t awaitedMachines)
     : env_(env),
       keeper_(keeper),
       options_(options),
       view_(options.member->term(), std::move(table), keeper.self().name),
+      core_(view_, awaitedMachines),
       clients_(env, view_, clusterName(keeper.roster())),
       machines_(env.strand, options, [this](Effects effects) { perform(std::move(effects)); }),
       running_(kCoordinatorTick),
@@ -128,11 +129,13 @@ Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& op
 }
 
 Result<std::unique_ptr<Coordinator>> Coordinator::start(Env env, RosterKeeper& keeper,
-                                                        const ControlOptions& options)
+                                                        const ControlOptions& options,
+                                                        std::uint32_t awaitedMachines)
 {
     FS_CHECK(keeper.isReady());
     FS_TRY(PartitionTable table, storedTable(options, keeper.roster()));
-    std::unique_ptr<Coordinator> made(new Coordinator(env, keeper, options, std::move(table)));
+    std::unique_ptr<Coordinator> made(
+        new Coordinator(env, keeper, options, std::move(table), awaitedMachines));
     Coordinator* const self = made.get();
     FS_TRY_STATUS(env.network.open(kCoordinator, env.strand,
                                    [self](const std::string& from, const SharedBytes& bytes) {

@@ -16,7 +16,8 @@ public:
     // Uses `member`, `machines`, `machineAdmin`, `balance`, `log` and `onHistory` of the options.
     // REQUIRES: keeper.isReady().
     static Result<std::unique_ptr<Coordinator>> start(Env env, RosterKeeper& keeper,
-                                                      const ControlOptions& options);
+                                                      const ControlOptions& options,
+                                                      std::uint32_t awaitedMachines);
     // Call once, right after start(). `network` outlives this object.
     void serve(ServiceNetwork& network, const std::vector<MakeCoordinatorService>& services);
     ~Coordinator();
@@ -34,7 +35,8 @@ public:
     std::optional<ClusterSnapshot> snapshot();
 
 private:
-    Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options, PartitionTable table);
+    Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options, PartitionTable table,
+                std::uint32_t awaitedMachines);
     void tick();
     void decide();
     bool hasStatus() const;
@@ -53,7 +55,7 @@ private:
     RosterKeeper& keeper_;
     const ControlOptions& options_;
     CoordinatorView view_;
-    CoordinatorCore core_{view_};
+    CoordinatorCore core_;
     ClientSessions clients_;
     ClusterDriver machines_;
     AuditLog audit_{*options_.member};

@@ -58,8 +58,12 @@ Error notForCoordinator(const CommandBody& body)
 
 }  // namespace
 
-CoordinatorCore::CoordinatorCore(CoordinatorView& view)
-    : view_(view), draft_(view.table()), proposed_(draft_), timers_(draft_.rows.size())
+CoordinatorCore::CoordinatorCore(CoordinatorView& view, std::uint32_t awaitedMachines)
+    : view_(view),
+      wait_(view, awaitedMachines),
+      draft_(view.table()),
+      proposed_(draft_),
+      timers_(draft_.rows.size())
 {
 }
 
@@ -77,6 +81,7 @@ void CoordinatorCore::decide(bool preparesGeneration)
     }
     // The view describes the committed table, so the rules wait until the draft has caught up.
     if (!view_.isComplete() || !view_.hearsQuorum() || !isCommitted()) return;
+    if (wait_.continues(view_, events_)) return;
     forgetAbsentMachines();
     overtakeEpochs();
     for (PartitionAssignment& row : draft_.rows) {

@@ -3,6 +3,7 @@
 // agents see a draft only after the driver has committed it to the view. Every rule compares the
 // draft with the view, so a new leader continues from the table alone. Pure.
 #include "engine/cluster/partition/coordinator/guest_core.h"
+#include "engine/cluster/partition/coordinator/machine_wait.h"
 
 namespace foreshard {
 
@@ -18,7 +19,8 @@ public:
         std::vector<Say> events;  // to report once the table is committed
     };
 
-    explicit CoordinatorCore(CoordinatorView& view);
+    // `awaitedMachines`: see MachineWait.
+    CoordinatorCore(CoordinatorView& view, std::uint32_t awaitedMachines);
 
     // A partition's new worker writes to its log, which fails the switch to another generation. So
     // only necessary moves begin while `preparesGeneration`.
@@ -64,6 +66,7 @@ private:
 
     CoordinatorView& view_;
     GuestCore guests_{view_};
+    MachineWait wait_;
     PartitionTable draft_;
     PartitionTable proposed_;
     std::vector<Say> events_;

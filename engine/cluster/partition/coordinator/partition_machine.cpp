@@ -98,7 +98,7 @@ void PartitionMachine::Parts::followLeadership()
         return;
     }
     audit.reset();
-    auto started = Coordinator::start(env, *keeper, control);
+    auto started = Coordinator::start(env, *keeper, control, options.awaitedMachines);
     if (!started.ok()) return warn("machine: " + started.error().message);
     coordinator = std::move(*started);
     coordinator->serve(router.services(), options.services);

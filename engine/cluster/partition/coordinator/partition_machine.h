@@ -39,7 +39,7 @@ public:
         std::function<bool(const Machine&)> isProvisioned = {};
         // Asked again and again while this machine leads without a coordinator; empty: it may.
         std::function<bool(RosterKeeper&)> mayCoordinate = {};
-        std::uint32_t awaitedMachines = 0;  // see CoordinatorCore::awaitMachines()
+        std::uint32_t awaitedMachines = 0;  // see MachineWait
         // Of the node that serves an earlier leader; see MachineDoor.
         std::vector<OperatorMark> marks = {};
         std::function<void(NodeLife, const NodeJob&)> beginNode = [](NodeLife, const NodeJob&) {};
