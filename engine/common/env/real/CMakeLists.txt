@@ -4,6 +4,7 @@ fs_add_module(engine_env_real
         cgroup_limits.cpp
         compressed_file.cpp
         crash_handler.cpp
+        direct_writer.cpp
         directory_owner.cpp
         file_shrinker.cpp
         helper_thread.cpp

@@ -84,16 +84,21 @@ void dropCachedHead(FileState& file)
     file.cacheDropped = end;
 }
 
+Status writeJob(FileState& file, const AppendJob& job)
+{
+    const int fd = file.fd.get();
+    if (job.bytes >= DirectWriter::kBytesMin && file.direct.isAvailable(fd))
+        return file.direct.write(fd, job.data, file.written, file.path);
+    if (job.bytes < kBulkBytes) return writeAllAt(fd, job.data, file.written, file.path);
+    return writeInSteps(fd, std::vector<BytesView>(job.data.begin(), job.data.end()), file.written,
+                        file.path);
+}
+
 // Writes the jobs in order; returns how many are wholly in the file.
 std::size_t writeJobs(FileState& file, const std::vector<AppendJob>& jobs)
 {
     for (std::size_t i = 0; i < jobs.size(); ++i) {
-        const Pieces& data = jobs[i].data;
-        const Status status =
-            jobs[i].bytes < kBulkBytes
-                ? writeAllAt(file.fd.get(), data, file.written, file.path)
-                : writeInSteps(file.fd.get(), std::vector<BytesView>(data.begin(), data.end()),
-                               file.written, file.path);
+        const Status status = writeJob(file, jobs[i]);
         if (!status.ok()) {
             // Cut off the torn append, so that readers find whole appends only. If even that fails,
             // its checksum tells.

@@ -2,6 +2,7 @@
 // PosixFile is the File of env/real; AppendHelper is the thread that writes for it. Internal to
 // PosixDisk.
 #include "engine/common/env/env.h"
+#include "engine/common/env/real/direct_writer.h"
 #include "engine/common/env/real/unique_fd.h"
 
 #include <condition_variable>
@@ -41,6 +42,7 @@ struct FileState {
     std::uint64_t durable;  // by a sync of this handle, or written before it was opened
     std::uint64_t cacheDropped;
     std::uint64_t begun;  // the disk was told to write up to here
+    DirectWriter direct;
     bool isBulky = false;  // its helper passes all further appends on
 };
 

@@ -1,6 +1,7 @@
 fs_add_test(tst_strand_thread SOURCES tst_strand_thread.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_side_thread SOURCES tst_side_thread.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_posix_disk SOURCES tst_posix_disk.cpp DEPENDS fs_engine_env_real fs_small_mount)
+fs_add_test(tst_direct_writer SOURCES tst_direct_writer.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_compressed_file SOURCES tst_compressed_file.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_posix_file_watch SOURCES tst_posix_file_watch.cpp DEPENDS fs_engine_env_real)
 fs_add_test(tst_posix_input SOURCES tst_posix_input.cpp DEPENDS fs_engine_env_real)
