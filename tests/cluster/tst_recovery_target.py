@@ -44,6 +44,26 @@ class RecoveryTarget(PartitionedTest):
         self.wait_for(lambda: "RECOVERY TARGET MISSED: the target is 1 s: detecting the loss"
                       in self.leader().ctl("status").stdout)
 
+    def test_a_partition_rehearses_its_recovery_and_stays_exact(self):
+        self.orders = NatsOrders(self, inputs=1)
+        self.start_cluster(partitions=1, query=f"""
+            CREATE TABLE t (n BIGINT) WITH (uri = '{self.orders.uri}');
+            SELECT count(*) AS c FROM t""")
+        for shard in self.running(lambda status: status["shards"])["shards"]:
+            self.wait_for(lambda shard=shard: not self.leader().ctl(
+                "interval", shard["id"], 600_000, check=False).returncode)
+        self.running(lambda status: all(one["interval_ms"] == 600_000 for one in status["shards"]))
+        owner = self.owner(0)
+
+        for _ in range(20):
+            self.orders.send(10_000)
+
+        self.wait_for(lambda: "rehearsed a recovery" in (owner.data / "machine.log").read_text())
+        self.assertFalse((owner.data / "partitions/0/rehearsal").exists())
+        self.move(0)
+        self.orders.send(1)
+        self.assert_results("c\n200001\n")
+
     def test_an_unchanged_shard_uploads_no_state_and_still_recovers(self):
         self.orders = NatsOrders(self, inputs=2)
         self.orders.send(500)

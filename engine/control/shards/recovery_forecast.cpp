@@ -40,7 +40,12 @@ void RecoveryForecast::add(const ShardAssignment& owner, Instant now, Node& node
     constexpr double kStateFileBytesPerSecond = 500e6;
     if (newest != nullptr)
         node.loads += static_cast<double>(newest->spilledBytes) / kStateFileBytesPerSecond;
-    node.replays.push_back({owner.shard, seconds + records * load.nanosPerRecord / 1e9});
+    const FailoverModel* const failover = loads_.failover();
+    // The cost of a record varies with the size of the frames, so a long interval needs the sum.
+    const bool isSummed = failover != nullptr && view_.nodes.reported(owner) != nullptr;
+    seconds +=
+        isSummed ? failover->replaySeconds(owner.shard) : records * load.nanosPerRecord / 1e9;
+    node.replays.push_back({owner.shard, seconds});
     node.load += load.forecast.p50 / 1e6;
 }
 

@@ -19,6 +19,11 @@ constexpr double kPerLoadedByte = 8e-9;
 // The upload, synced copy, verification, deletion and log entries of even an empty checkpoint.
 constexpr double kPerStoredCheckpoint = 3e-3;
 
+// A live frame finds the processor's caches cold, and a replayed one does not. That saves at most
+// this time for each frame, and this share of its work.
+constexpr double kPerColdFrame = 35e-6;
+constexpr double kColdShareMax = 0.4;
+
 // A step that is much shorter says little about the speed.
 constexpr double kInformativeSeconds = 0.5;
 constexpr double kCorrectionMax = 4;
@@ -27,6 +32,11 @@ constexpr double kStoredUnit = 1000;
 double logSecondsOf(const RereadWork& work)
 {
     return work.frames * kPerLoggedFrame + work.bytes * kPerLoggedByte;
+}
+
+double rereadSecondsOf(const RereadWork& work)
+{
+    return logSecondsOf(work) + work.sourceRecords * kPerSourceRecord;
 }
 
 double loadSecondsOf(const std::vector<CheckpointInfo>& chain)
@@ -83,6 +93,27 @@ bool FailoverModel::readsSource(std::uint32_t stage) const
                   > 0;
 }
 
+void FailoverModel::Shard::addReplay(const NodeShardReport& report)
+{
+    // A new owner counts from zero, and begins with a replay.
+    if (report.busyNanos < busyNanos) {
+        replay = work = 0;
+        busyNanos = 0;
+    }
+    const double more = static_cast<double>(report.busyNanos - busyNanos) / 1e9;
+    const auto frames = static_cast<double>(report.applied - std::min(report.applied, applied));
+    work += more;
+    replay += more - (busyNanos > 0 ? std::min(kColdShareMax * more, kPerColdFrame * frames) : 0);
+    busyNanos = report.busyNanos;
+    applied = report.applied;
+}
+
+double FailoverModel::replaySeconds(ShardId shard) const
+{
+    const auto found = shards_.find(shard);
+    return found == shards_.end() ? 0 : found->second.replay;
+}
+
 void FailoverModel::observe(Instant now, const ControlView& view)
 {
     std::erase_if(shards_, [&view](const auto& one) { return view.owner(one.first) == nullptr; });
@@ -102,7 +133,10 @@ void FailoverModel::observe(Instant now, const ControlView& view)
         if (newest != nullptr && std::exchange(shard.newest, newest->id) != newest->id) {
             shard.loading = loadSecondsOf(view.checkpoints.chain(id));
             shard.saved = before;
+            shard.replay = shard.work = 0;
         }
+        if (const NodeShardReport* const report = view.nodes.reported(owner))
+            shard.addReplay(*report);
         if (isOnOwner(owner) && !followed.contains(id)) loading_ += shard.loading;
         if (edge.lastN <= (newest != nullptr ? newest->n : 0)) {
             shard.saved = before;
@@ -114,6 +148,42 @@ void FailoverModel::observe(Instant now, const ControlView& view)
     unsaved_ = {std::max(0.0, total_.log - oldest.log),
                 std::max(0.0, total_.source - oldest.source)};
     measureRates(now);
+    considerRehearsal(now, view);
+}
+
+// The speed matters only once rereading is a large part of the estimate. One measurement is noisy,
+// so the first ones follow each other soon.
+void FailoverModel::considerRehearsal(Instant now, const ControlView& view)
+{
+    constexpr double kShareOfTargetMin = 0.15;
+    constexpr Nanos kPauseMax = 1h;
+    if (!rehearsal_.dueAt) rehearsal_.dueAt = now + rehearsal_.pause;
+    const IntervalPolicySetting& policy = view.assignment.policy;
+    if (!options_.rehearse || rehearsal_.isRunning || now < *rehearsal_.dueAt
+        || !isTargetPolicy(policy))
+        return;
+    const double share = corrections_.rereading * (unsaved_.log + unsaved_.source)
+                         / toSeconds(policy.backWithinMs * 1ms);
+    // A partition that is behind has no processor time to spare.
+    const SourceOffer& offer = view.edge.report().offer;
+    if (share < kShareOfTargetMin || share > 1 || offer.backfilling
+        || static_cast<double>(offer.waiting) * kPerSourceRecord > kInformativeSeconds)
+        return;
+    rehearsal_ = {now + rehearsal_.pause, std::min(4 * rehearsal_.pause, kPauseMax), true};
+    options_.rehearse();
+}
+
+void FailoverModel::noteRehearsal(const Reread& reread)
+{
+    rehearsal_.isRunning = false;
+    const double expected = rereadSecondsOf(reread.work);
+    if (expected <= 0) return;
+    const double before = corrections_.rereading;
+    correct(corrections_.rereading, expected, toSeconds(reread.time));
+    // Loading depends on the same processor and broker.
+    corrections_.loading =
+        boundedCorrection(corrections_.loading * corrections_.rereading / before);
+    storeCorrections();
 }
 
 // The rates rise at once, and fall within seconds.
@@ -148,12 +218,16 @@ void FailoverModel::noteRecovered(const ControlView& view, const Recovered& reco
 
 void FailoverModel::learn()
 {
-    const double reread =
-        logSecondsOf(options_.reread) + options_.reread.sourceRecords * kPerSourceRecord;
+    const double reread = rereadSecondsOf(options_.atStart.work);
     // A worker that found the frames on its own disk has found the checkpoints there too.
     if (reread < kInformativeSeconds / 10) return;
-    correct(corrections_.rereading, reread, toSeconds(options_.rereadTime));
+    correct(corrections_.rereading, reread, toSeconds(options_.atStart.time));
     correct(corrections_.loading, loaded_.expected, loaded_.measured);
+    storeCorrections();
+}
+
+void FailoverModel::storeCorrections() const
+{
     Bytes value;
     for (const double factor : {corrections_.rereading, corrections_.loading})
         appendNumber(value, static_cast<std::uint32_t>(factor * kStoredUnit));
@@ -176,8 +250,10 @@ void FailoverModel::complete(NodeAhead& node) const
     node.sourceRereading = corrections_.rereading * perSecond_.source;
 }
 
-void FailoverModel::complete(std::uint32_t stage, BudgetedShard& shard) const
+void FailoverModel::complete(ShardId id, std::uint32_t stage, BudgetedShard& shard) const
 {
+    if (const auto known = shards_.find(id); known != shards_.end() && known->second.work > 0)
+        shard.replayShare = known->second.replay / known->second.work;
     shard.readsSource = readsSource(stage);
     shard.cost.storage += kPerStoredCheckpoint;
 }

@@ -1,7 +1,7 @@
 #pragma once
-// FailoverModel estimates what a successor needs for a partition whose machine is lost, besides the
-// replay: rereading the log and the source, and loading the checkpoints. Each real restore corrects
-// the estimates. Lives on control's strand. Pure.
+// FailoverModel estimates what a successor needs for a partition whose machine is lost: rereading
+// the log and the source, loading the checkpoints, and the replay. Each real restore corrects
+// the estimates, and so do rehearsals of the rereading. Lives on control's strand. Pure.
 #include "engine/control/view/control_view.h"
 #include "engine/forecast/predict/replay_budget.h"
 #include "engine/forecast/predict/replay_guard.h"
@@ -16,6 +16,11 @@ struct RereadWork {
     double sourceRecords = 0;
 };
 
+struct Reread {
+    RereadWork work = {};
+    Nanos time{0};
+};
+
 class FailoverModel {
 public:
     static constexpr char kBlobKey[] = "failover-speed";
@@ -24,10 +29,10 @@ public:
         std::vector<StageSnapshot> stages = {};
         NodeId homeNode = {};
         bool rereadsSource = false;  // the log has the offsets of source records instead of frames
-        // What this worker has reread at its start.
-        RereadWork reread = {};
-        Nanos rereadTime{0};
+        Reread atStart = {};         // of this worker
         std::function<void(BlobWritten)> store = {};  // in the control log; may be empty
+        // Begins to reread as a successor would, and later calls noteRehearsal(). May be empty.
+        std::function<void()> rehearse = {};
     };
 
     // `state` has what earlier workers have learned.
@@ -36,6 +41,8 @@ public:
     // Call this for each report of the edge.
     void observe(Instant now, const ControlView& view);
     void noteRecovered(const ControlView& view, const Recovered& recovered);
+    // A failed rehearsal has no work.
+    void noteRehearsal(const Reread& reread);
 
     // Any other shard stays in the memory of its guest.
     bool isOnOwner(const ShardAssignment& shard) const { return shard.node == options_.homeNode; }
@@ -43,8 +50,10 @@ public:
     static Nanos waitTime();
     // From then until the shards replay, if the machine were lost now.
     Nanos restoreTime() const;
+    // To apply again what the shard has applied since its newest checkpoint.
+    double replaySeconds(ShardId shard) const;
     void complete(NodeAhead& node) const;
-    void complete(std::uint32_t stage, BudgetedShard& shard) const;
+    void complete(ShardId id, std::uint32_t stage, BudgetedShard& shard) const;
     ReplayGuard& guard() { return guard_; }
 
 private:
@@ -58,6 +67,12 @@ private:
         CheckpointId newest = {};
         Rereading saved = {};  // the total when its checkpoint last covered all its frames
         double loading = 0;
+        double work = 0;  // these two since that checkpoint
+        double replay = 0;
+        FrameNo applied = 0;  // these two as its node last reported them
+        std::int64_t busyNanos = 0;
+
+        void addReplay(const NodeShardReport& report);
     };
     // Measured times divided by the typical ones.
     struct Corrections {
@@ -67,6 +82,8 @@ private:
 
     bool readsSource(std::uint32_t stage) const;
     void learn();
+    void storeCorrections() const;
+    void considerRehearsal(Instant now, const ControlView& view);
     void measureRates(Instant now);
 
     Options options_;
@@ -83,6 +100,11 @@ private:
         double expected = 0;
         double measured = 0;
     } loaded_;  // at this worker's start
+    struct {
+        std::optional<Instant> dueAt;
+        Nanos pause = 30s;
+        bool isRunning = false;
+    } rehearsal_;
 };
 
 }  // namespace foreshard

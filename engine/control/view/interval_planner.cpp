@@ -90,7 +90,7 @@ void IntervalPlanner::divideBudgets(Instant now, const IntervalPolicySetting& po
         BudgetedShard& budgeted = node.shards.emplace_back(
             BudgetedShard{std::max(planned, shard.outlook), costs_.of(shard.id), shard.overrideMs,
                           shard.inForce});
-        if (failsOver) failover_->complete(shard.stage, budgeted);
+        if (failsOver) failover_->complete(shard.id, shard.stage, budgeted);
     }
     for (auto& [id, node] : nodes) {
         // The shards' forecasts err independently of each other.

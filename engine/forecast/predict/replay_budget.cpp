@@ -40,7 +40,8 @@ double totalCostOf(const BudgetedShard& shard) { return shard.cost.work + shard.
 
 BudgetShare shareOf(const BudgetedShard& shard)
 {
-    return {&shard, shard.load, shard.load > 0 ? std::sqrt(totalCostOf(shard) / shard.load) : 0};
+    const double replay = shard.load * shard.replayShare;
+    return {&shard, replay, replay > 0 ? std::sqrt(totalCostOf(shard) / replay) : 0};
 }
 
 // Adds a cost that grows with the longest interval among the shares. The shares with the longest

@@ -46,6 +46,7 @@ struct BudgetedShard {
     // Not null. Kept if it is within a quarter of the new interval.
     IntervalDecision* inForce = nullptr;
     bool readsSource = false;  // so a successor rebuilds its frames from the source
+    double replayShare = 1;    // of its load, that a replay needs
 };
 
 // Without rereading, a shard with more load never gets a longer interval than one with less, unless

@@ -1,12 +1,12 @@
 #pragma once
 // Shards rarely reach the ends of their intervals together, so the intervals for the loss of a
 // machine are longer than that case would allow. ReplayGuard brings checkpoints forward when the
-// recovery estimate nevertheless approaches the target. Pure.
+// recovery estimate nevertheless approaches the target. It takes one shard at a time while that
+// suffices, which staggers the checkpoints and so halves the replay of the worst moment. Pure.
 #include "engine/common/base/ids.h"
 #include "engine/common/base/time.h"
 
 #include <algorithm>
-#include <cmath>
 #include <map>
 #include <span>
 #include <utility>
@@ -16,7 +16,7 @@ namespace foreshard {
 
 class ReplayGuard {
 public:
-    static constexpr double kIntervalFactor = 1.8;
+    static constexpr double kIntervalFactor = 2;
     // Of its interval, before which no shard is checkpointed. That bounds the extra checkpoints,
     // and leaves less replay than intervals without the factor.
     static constexpr double kEarliestShare = 0.5;
@@ -34,38 +34,42 @@ public:
         const Nanos elapsed = now - std::exchange(steppedAt_, now);
         std::map<ShardId, Progress> before = std::exchange(progress_, {});
         std::vector<ShardId> due;
+        auto furthest = progress_.end();
         for (const Shard& shard : shards) {
-            Progress& progress = progress_[shard.id] = {shard.newest};
+            const auto progress = progress_.emplace(shard.id, Progress{shard.newest}).first;
             const auto known = before.find(shard.id);
             if (known == before.end() || known->second.newest != shard.newest) continue;
-            progress.share =
+            const double share = progress->second.share =
                 known->second.share + toSeconds(elapsed) / toSeconds(std::max(shard.interval, 1ns));
-            if (shard.targetUsed <= kCalmUse || progress.share < dueShare(shard.targetUsed))
-                continue;
-            progress.share = 0;
-            due.push_back(shard.id);
+            if (shard.targetUsed <= kCalmUse || share < kEarliestShare) continue;
+            if (shard.targetUsed > kFullUse)
+                due.push_back(shard.id);
+            else if (furthest == progress_.end() || share > furthest->second.share)
+                furthest = progress;
         }
+        if (furthest != progress_.end() && now >= nextSingleAt_) {
+            due.push_back(furthest->first);
+            nextSingleAt_ = now + kCheckpointShowsAfter;
+        }
+        for (const ShardId id : due)
+            progress_.at(id).share = 0;
         return due;
     }
 
 private:
     // The rest of the target is for the error of the estimate.
-    static constexpr double kCalmUse = 0.72;
-    static constexpr double kFullUse = 0.82;
+    static constexpr double kCalmUse = 0.9;
+    static constexpr double kFullUse = 0.95;
+    static constexpr Nanos kCheckpointShowsAfter = 1s;  // in the estimate
 
     struct Progress {
         CheckpointId newest;
         double share = 0;  // of its interval, since that checkpoint or the last request
     };
 
-    static double dueShare(double targetUsed)
-    {
-        return std::lerp(1.0, kEarliestShare,
-                         std::min(1.0, (targetUsed - kCalmUse) / (kFullUse - kCalmUse)));
-    }
-
     std::map<ShardId, Progress> progress_;
     Instant steppedAt_;
+    Instant nextSingleAt_;
 };
 
 }  // namespace foreshard

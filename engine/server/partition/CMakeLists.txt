@@ -3,7 +3,7 @@ fs_add_module(server_partition
         detail_service.cpp machine_alerts.cpp machine_history.cpp storage_bounds.cpp view_service.cpp
         folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker.cpp
         partition_resink.cpp worker_advice.cpp worker_channel.cpp worker_processes.cpp
-        past_service.cpp worker_losses.cpp worker_node.cpp worker_start.cpp worker_restore.cpp
+        measured_reread.cpp past_service.cpp worker_losses.cpp worker_node.cpp worker_start.cpp worker_restore.cpp
         undivided/cluster_news.cpp undivided/edge_folder.cpp undivided/undivided_lead.cpp
     DEPENDS fs_server_deploy fs_server_forecast fs_server_pgwire
         fs_server_partition_connectors fs_server_conversion fs_engine_generation fs_engine_cluster_worker

@@ -303,7 +303,8 @@ private:
             if (log == nullptr)
                 return owner_.localLog.start(control, folder(), engine.control.keepCheckpoints);
             FS_TRY_STATUS(log->start(control, [this](const Error& error) { fail(error); }));
-            if (rules_.dividesJob) engine.control.failover = restore_.makeFailoverModel(engine);
+            if (rules_.dividesJob)
+                engine.control.failover = restore_.makeFailoverModel(engine, control.strand);
             return {};
         };
         FS_TRY_STATUS(EngineHost::runOn(control, startLog));

@@ -1,10 +1,14 @@
 #include "engine/server/partition/worker_restore.h"
 
 #include "engine/common/base/error_reason.h"
+#include "engine/common/env/real/helper_thread.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/partition/measured_reread.h"
 #include "engine/server/partition/partition_options.h"
+
+#include <thread>
 
 namespace foreshard {
 
@@ -25,9 +29,9 @@ Status WorkerRestore::claim(EngineHostOptions& options, Epoch epoch)
         FS_TRY(lock_, disk_.lock(DataDirectory(options.control.dataDirectory).lock()));
     }
     const Instant began = clock_.now();
-    measured_.reread = {};
+    atStart_ = {};
     FS_TRY_STATUS(attempt(options, epoch));
-    measured_.rereadTime = clock_.now() - began;
+    atStart_.time = clock_.now() - began;
     watch_->measureNow();
     lock_.reset();
     return {};
@@ -37,15 +41,13 @@ Status WorkerRestore::attempt(const EngineHostOptions& options, Epoch epoch)
 {
     if (!log_) {
         FS_TRY(PartitionLogOptions log, partitionLogOptions(disk_, options));
+        removeRehearsal(log.dataDirectory);
+        rehearsed_ = {options.edge.logs, log, {}};
         log.epoch = epoch.value;
         log.startMs = clock_.wallNow();
         log.budget = options.edge.budget;
         log.onLostInput = std::bind_front(&WorkerRestore::noteLoss, this);
-        log.onFetched = [&work = measured_.reread](const PartitionLogOptions::Fetched& batch) {
-            work.frames += static_cast<double>(batch.frames);
-            work.bytes += static_cast<double>(batch.loggedBytes);
-            work.sourceRecords += static_cast<double>(batch.sourceRecords);
-        };
+        countFetchedWork(log, atStart_.work);
         log.replayBytesMax = [this] { return watch_->replayBytesMax(); };
         log.replicas = [this] { return watch_->replicas(); };
         log.requestCheckpoints = [this] { checkpoints_.request(); };
@@ -55,9 +57,10 @@ Status WorkerRestore::attempt(const EngineHostOptions& options, Epoch epoch)
     return losses_.restore(*log_);
 }
 
-std::shared_ptr<FailoverModel> WorkerRestore::makeFailoverModel(const EngineOptions& engine)
+std::shared_ptr<FailoverModel> WorkerRestore::makeFailoverModel(const EngineOptions& engine,
+                                                                Strand& control)
 {
-    FailoverModel::Options options = measured_;
+    FailoverModel::Options options{.atStart = atStart_};
     const StreamSchema& schema = engine.edge.schema;
     if (const Result<JobDescription> job = describeJob(schema); job.ok())
         options.stages = job->stages;
@@ -68,7 +71,27 @@ std::shared_ptr<FailoverModel> WorkerRestore::makeFailoverModel(const EngineOpti
     options.store = [&member](BlobWritten blob) {
         member.propose(std::move(blob), 0, [](const auto& /*outcome*/) {});
     };
-    return std::make_shared<FailoverModel>(std::move(options), member.state());
+    options.rehearse = [this, &control] {
+        startHelperThread("fs-rehearsal", [this, &control] { rehearse(control); }).detach();
+    };
+    rehearsed_.model = std::make_shared<FailoverModel>(std::move(options), member.state());
+    return rehearsed_.model;
+}
+
+void WorkerRestore::rehearse(Strand& control) const
+{
+    // Partitions with equal load would otherwise compete for the broker and the processors.
+    std::this_thread::sleep_for(rehearsed_.options.partition % 10 * 3s);
+    const Result<Reread> reread = rehearseReread(*rehearsed_.logs, rehearsed_.options, clock_);
+    if (reread.ok())
+        say_(LogLevel::kInfo,
+             "rehearsed a recovery: rereading took " + std::to_string(reread->time / 1ms) + " ms");
+    else
+        say_(LogLevel::kInfo, "the rehearsal of a recovery failed, so the estimate is unchanged: "
+                                  + reread.error().withoutAdvice().message);
+    control.post([model = rehearsed_.model, done = reread.ok() ? *reread : Reread{}] {
+        model->noteRehearsal(done);
+    });
 }
 
 void WorkerRestore::noteLoss(std::uint64_t records, const std::string& cause)

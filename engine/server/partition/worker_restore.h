@@ -26,11 +26,12 @@ public:
     // These two require a successful claim().
     BrokerWatch& watch() { return *watch_; }
     void update(EngineHost& engine, const ClusterSnapshot& status, PartitionSnapshot& row);
-    // On control's strand, after the log has started.
-    std::shared_ptr<FailoverModel> makeFailoverModel(const EngineOptions& engine);
+    // On control's strand, after the log has started. That strand lasts as long as the process.
+    std::shared_ptr<FailoverModel> makeFailoverModel(const EngineOptions& engine, Strand& control);
 
 private:
     Status attempt(const EngineHostOptions& options, Epoch epoch);
+    void rehearse(Strand& control) const;
     void noteLoss(std::uint64_t records, const std::string& cause);
 
     PosixDisk& disk_;
@@ -42,7 +43,12 @@ private:
     std::optional<PartitionLog> log_;
     std::atomic<bool> logMade_{false};
     std::unique_ptr<BrokerWatch> watch_;
-    FailoverModel::Options measured_;
+    Reread atStart_;
+    struct {
+        std::shared_ptr<BrokerLogs> logs;
+        PartitionLogOptions options;
+        std::shared_ptr<FailoverModel> model;
+    } rehearsed_;
     UrgentCheckpoints checkpoints_;
     std::atomic<std::uint64_t> lostRecords_{0};
 };

@@ -39,9 +39,35 @@ struct FailoverStage : ControlStage {
     void restore(RereadWork work, Nanos time)
     {
         const auto store = [this](const BlobWritten& blob) { known.blobs[blob.key] = blob.value; };
-        FailoverModel model({.reread = work, .rereadTime = time, .store = store}, known);
+        FailoverModel model({.atStart = {work, time}, .store = store}, known);
         for (const auto& [id, owner] : assignment.shards)
             model.noteRecovered(view, {{id, owner.epoch}, owner.node});
+    }
+};
+
+// Rereading 100,000 frames of both shards typically takes 1.6 s.
+struct RehearsalStage : FailoverStage {
+    int rehearsals = 0;
+    FailoverModel model{
+        {.store = [this](const BlobWritten& blob) { known.blobs[blob.key] = blob.value; },
+         .rehearse = [this] { ++rehearsals; }},
+        known};
+
+    RehearsalStage()
+    {
+        assignment.policy = targetPolicy(5000);
+        rehearsalsAt(0s, 0);
+    }
+    int rehearsalsAt(Nanos uptime, FrameNo n, std::uint64_t waiting = 0)
+    {
+        heardEdge(n);
+        EdgeReport report = edge.report();
+        ++report.tick;
+        report.offer.waiting = waiting;
+        Effects news;
+        FS_CHECK(edge.heard(report, news));
+        model.observe(kNow + uptime, view);
+        return rehearsals;
     }
 };
 
@@ -62,12 +88,52 @@ class FailoverModelTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
-    void checkpoint_comesEarlier_theCloserTheEstimateIsToTheTarget()
+    void checkpoint_comesEarlier_whenTheEstimateIsCloseToTheTarget()
     {
-        QCOMPARE(dueSeconds(0.7), std::vector<int>{});
-        QCOMPARE(dueSeconds(0.77), std::vector<int>{76});
-        QCOMPARE(dueSeconds(0.9), (std::vector<int>{51, 102}));
+        QCOMPARE(dueSeconds(0.88), std::vector<int>{});
+        QCOMPARE(dueSeconds(0.92), (std::vector<int>{51, 102}));
         QCOMPARE(dueSeconds(50), (std::vector<int>{51, 102}));
+    }
+
+    void earlyCheckpoints_areStaggered_unlessTheTargetIsAlmostUsedUp()
+    {
+        const ShardId other{7};
+        for (const double used : {0.92, 0.97}) {
+            ReplayGuard guard;
+            const std::array shards{ReplayGuard::Shard{kShard, CheckpointId{1}, 100s, used},
+                                    ReplayGuard::Shard{other, CheckpointId{2}, 90s, used}};
+            guard.step(kNow, shards);
+            if (used > 0.95) {
+                QCOMPARE(guard.step(kNow + 60s, shards), (std::vector{kShard, other}));
+                continue;
+            }
+            QCOMPARE(guard.step(kNow + 60s, shards), std::vector{other});
+            QVERIFY(guard.step(kNow + 60'500ms, shards).empty());
+            QCOMPARE(guard.step(kNow + 61s, shards), std::vector{kShard});
+        }
+    }
+
+    void replay_isTheWorkSinceTheCheckpoint_withoutThatOfColdCaches()
+    {
+        FailoverStage stage;
+        FailoverModel model({}, stage.known);
+        const auto replayMsAfter = [&](FrameNo applied, Nanos busy) {
+            NodeReport report = stage.report(kNode, applied);
+            for (NodeShardReport& shard : report.shards)
+                shard.busyNanos = busy.count();
+            FS_CHECK(stage.nodes.heard(report, kNow));
+            stage.restoreTimeAt(model, applied);
+            return std::lround(model.replaySeconds(kShard) * 1000);
+        };
+
+        QCOMPARE(replayMsAfter(10, 100ms), 100);  // an owner's first work is a replay
+        QCOMPARE(replayMsAfter(20, 1100ms), 1100);
+        QCOMPARE(replayMsAfter(100'020, 2100ms), 1700);
+        BudgetedShard planned;
+        model.complete(kShard, 0, planned);
+        QCOMPARE(std::lround(planned.replayShare * 2100), 1700);
+        stage.list(kShard, 100'020, 1);
+        QCOMPARE(replayMsAfter(100'021, 2150ms), 50);
     }
 
     void earlyCheckpoint_isRequested_onlyForUnsavedShardsOfTheEndangeredNode()
@@ -75,17 +141,17 @@ private Q_SLOTS:
         FailoverStage stage;
         const std::vector<ShardId> none;
         stage.heardEdge(10);
-        QCOMPARE(stage.earlyCheckpoints(4500ms), none);
+        QCOMPARE(stage.earlyCheckpoints(4900ms), none);
 
         stage.assignment.policy = targetPolicy(5000);
-        QCOMPARE(stage.earlyCheckpoints(4500ms), std::vector{kShard});
-        QCOMPARE(stage.earlyCheckpoints(3000ms), none);
+        QCOMPARE(stage.earlyCheckpoints(4900ms), std::vector{kShard});
+        QCOMPARE(stage.earlyCheckpoints(4000ms), none);
         stage.list(kShard, 10, 1);
-        QCOMPARE(stage.earlyCheckpoints(4500ms), none);
+        QCOMPARE(stage.earlyCheckpoints(4900ms), none);
         stage.heardEdge(11);
-        QCOMPARE(stage.earlyCheckpoints(4500ms), std::vector{kShard});
+        QCOMPARE(stage.earlyCheckpoints(4900ms), std::vector{kShard});
         stage.assignment.shards.at(kShard).intervalOverrideMs = 60'000;
-        QCOMPARE(stage.earlyCheckpoints(4500ms), none);
+        QCOMPARE(stage.earlyCheckpoints(4900ms), none);
     }
 
     void regularCheckpoint_postponesTheEarlyOne()
@@ -126,6 +192,46 @@ private Q_SLOTS:
 
         QVERIFY(stage.restoreTimeAt(onOwner, 1) > 5s);
         QVERIFY(stage.restoreTimeAt(onGuest, 1) < 1s);
+    }
+
+    void rehearsal_waitsUntilRereadingMatters_andThePartitionKeepsUp()
+    {
+        RehearsalStage stage;
+        QCOMPARE(stage.rehearsalsAt(1min, 10'000), 0);
+        QCOMPARE(stage.rehearsalsAt(1min, 100'000, 1'000'000), 0);
+        stage.assignment.policy = {};
+        QCOMPARE(stage.rehearsalsAt(1min, 100'000), 0);
+        stage.assignment.policy = targetPolicy(5000);
+        QCOMPARE(stage.rehearsalsAt(1min, 100'000), 1);
+        QCOMPARE(stage.rehearsalsAt(3h, 250'000), 1);
+
+        QCOMPARE(RehearsalStage().rehearsalsAt(10s, 100'000), 0);
+        QCOMPARE(RehearsalStage().rehearsalsAt(1min, 1'000'000), 0);
+    }
+
+    void rehearsals_becomeRarer_untilTheyAreHourly()
+    {
+        RehearsalStage stage;
+        std::vector<int> minutes;
+        for (int minute = 1; minute < 180; ++minute) {
+            if (stage.rehearsalsAt(minute * 1min, 100'000) == std::ssize(minutes)) continue;
+            minutes.push_back(minute);
+            stage.model.noteRehearsal({});
+        }
+        QCOMPARE(minutes, (std::vector{1, 2, 4, 12, 44, 104, 164}));
+    }
+
+    void rehearsal_correctsTheEstimate_alsoOfLaterWorkers()
+    {
+        RehearsalStage stage;
+        const Nanos typical = stage.timeForFrames({{}, stage.known});
+        stage.model.noteRehearsal({{}, 1min});
+        QCOMPARE(stage.timeForFrames({{}, stage.known}), typical);
+
+        stage.model.noteRehearsal({{.frames = 400'000}, 20 * typical / 3});
+
+        const Nanos learned = stage.timeForFrames({{}, stage.known});
+        QVERIFY(learned > typical / 3 && learned < typical / 2);
     }
 
     void slowRestore_raisesTheEstimateOfLaterWorkers()
