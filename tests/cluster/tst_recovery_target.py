@@ -23,6 +23,9 @@ class RecoveryTarget(PartitionedTest):
 
     def test_outputs_without_any_checkpoint_survive_the_loss_of_a_machine(self):
         self.begin(policy="fixed:600000")
+        # A shard that has rows before it has its interval would take a checkpoint.
+        self.running(lambda status: all(one["shards"] for one in status["partitions"]) and all(
+            (one["state"], one["interval_ms"]) == ("live", 600_000) for one in status["shards"]))
         self.assert_each_row_arrives_once()
         self.assertEqual(self.running()["checkpoints"]["count"], 0)
 

@@ -34,7 +34,7 @@ Result<Reread> rehearseReread(BrokerLogs& logs, PartitionLogOptions options, con
     const Status copied = copyPartition(disk, random, logs, options, RestoreDepth::kBoxes);
     reread.time = clock.now() - began;
     removeRehearsal(partition);
-    FS_TRY_STATUS(copied);
+    if (!copied.ok()) return copied.error();
     return reread;
 }
 

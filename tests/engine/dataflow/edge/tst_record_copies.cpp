@@ -1,5 +1,6 @@
 // Between the file and the state a record is copied once: into the frame, which is written, kept
 // and applied from where it lies. Counted by a memcpy of its own.
+// For O_DIRECT, a disk thread makes the one copy that the kernel otherwise makes into its cache.
 #include "engine/storage/box/box_store.h"
 #include "engine/dataflow/edge/batch_core.h"
 #include "engine/common/env/real/posix_disk.h"
@@ -18,16 +19,25 @@
 #include <atomic>
 #include <cstddef>
 #include <future>
+#include <sys/prctl.h>
 
 namespace {
 
 std::atomic<std::uint64_t> copied{0};  // bytes, of copies that are as long as a record
+std::atomic<std::uint64_t> copiedForDisk{0};
 
 constexpr std::size_t kRowBytes = 2000;
 
+bool isDiskThread()
+{
+    char name[16] = {};
+    ::prctl(PR_GET_NAME, name);
+    return std::string_view(name).starts_with("fs-disk-");
+}
+
 void* copy(void* to, const void* from, std::size_t size)
 {
-    if (size >= kRowBytes / 2) copied += size;
+    if (size >= kRowBytes / 2) (isDiskThread() ? copiedForDisk : copied) += size;
     void* const begin = to;
     asm volatile("rep movsb" : "+D"(to), "+S"(from), "+c"(size) : : "memory");
     return begin;
@@ -173,6 +183,7 @@ void RecordCopiesTest::record_isCopiedOnce_fromTheFileToTheState()
     const double copies = static_cast<double>(copied) / static_cast<double>(bytes);
     QCOMPARE(shard.state.keys(), std::uint64_t{100});
     QVERIFY2(copies > 0.9 && copies < 1.2, qPrintable(QString::number(copies)));
+    QVERIFY(static_cast<double>(copiedForDisk) < 1.2 * static_cast<double>(bytes));
 }
 
 QTEST_GUILESS_MAIN(RecordCopiesTest)

@@ -24,12 +24,13 @@ private Q_SLOTS:
     void appendsOfAnyAlignment_reachAReaderThatFollowsThroughThePageCache()
     {
         const QTemporaryDir folder;
-        const std::string path = folder.filePath("log").toStdString();
+        const std::string path = folder.path().toStdString() + "/log";
         const Result<UniqueFd> file = openFile(path, O_RDWR | O_CREAT, "create");
         QVERIFY(file.ok());
         DirectWriter writer;
         if (!writer.isAvailable(file->get())) QSKIP("the file system refuses O_DIRECT");
-        std::mt19937 random(QString("direct").size());
+        std::seed_seq seed{1};
+        std::mt19937 random(seed);
         Bytes expected;
 
         for (const std::size_t size : {8192U, 1U, 4094U, 1U, 4097U, 4095U, 2'500'001U, 300'000U}) {
