@@ -135,7 +135,7 @@ struct Stage {
         const QString path = folder.filePath(name);
         const Answer<QFileDialog> answer([&](QFileDialog& dialog) { dialog.selectFile(path); });
         choose(item);
-        if (!QTest::qWaitFor([&] { return QFile::exists(path); })) return {};
+        if (!QTest::qWaitFor([&] { return QFile(path).size() > 0; })) return {};
         QFile file(path);
         return file.open(QIODevice::ReadOnly) ? file.readAll() : QByteArray();
     }
