@@ -47,6 +47,11 @@ public:
         return pg::pagesOfTexts(view.columns,
                                 {{"1", "a,\"", "-0.05", "2026-01-01 10:00:00"}, {"2", "", "", ""}});
     }
+    Result<ViewSnapshot> snapshot(const sql::Output& view, const MayWait& mayWait) override
+    {
+        return ViewSnapshot(
+            [rows = read(view, {}, mayWait).value()](const sql::WantedKeys&) { return rows; });
+    }
     Result<ViewChanges> subscribe(const sql::Output& view, std::size_t /*lagBytesMax*/,
                                   const MayWait& mayWait) override
     {
@@ -129,6 +134,7 @@ std::vector<Bytes> pgSessionSeeds()
           "begin; declare c cursor for subscribe to v; fetch 1 from c; close all; rollback",
           "set local time zone 'UTC'; set a.b to 1, 2; reset a.b; show all; discard all",
           "copy (select now(), current_user) to stdout (format csv, header); copy v to stdout",
+          "begin isolation level repeatable read; copy foreshard.public.v (d, k) to stdout binary",
           "select 'v'::regclass, col_description(1, 2), (select x from pg_catalog.pg_index)",
           "explain select name::name collate \"C\" from pg_settings, foreshard.shards"})
         seeds.push_back('Q' + pg::terminated(query));

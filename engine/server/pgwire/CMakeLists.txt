@@ -1,9 +1,9 @@
 # The PostgreSQL protocol server of --pg-listen.
 fs_find_deferred_library(SSL libssl)
 fs_add_module(server_pgwire
-    SOURCES catalog.cpp catalog_rewrite.cpp client_encoding.cpp commands.cpp cursor.cpp login.cpp
-        parameters.cpp selects.cpp server.cpp session.cpp settings.cpp socket_channel.cpp
-        system_tables.cpp value_writer.cpp values.cpp wire.cpp
+    SOURCES catalog.cpp catalog_rewrite.cpp client_encoding.cpp commands.cpp copy_format.cpp
+        cursor.cpp login.cpp parameters.cpp selects.cpp server.cpp session.cpp settings.cpp
+        socket_channel.cpp system_tables.cpp table_reader.cpp value_writer.cpp values.cpp wire.cpp
     DEPENDS fs_server_views
     PRIVATE_DEPENDS cppzmq fs_engine_env_zmq PkgConfig::SSL PkgConfig::CRYPTO PkgConfig::SODIUM)
 fs_embed_text(fs_server_pgwire kPgCatalogText ${CMAKE_CURRENT_SOURCE_DIR}/catalog.sql)

@@ -6,9 +6,10 @@
 
 namespace foreshard::pg {
 
-// Removes schema names, and replaces the constructs of clients' catalog queries that the planner
-// lacks by equivalents for this catalog.
-Tokens rewriteForCatalog(const Tokens& query, const std::vector<sql::Output>& views);
+// Removes database and schema names, and replaces the constructs of clients' catalog queries that
+// the planner lacks by equivalents for this catalog.
+Tokens rewriteForCatalog(const Tokens& query, const std::vector<sql::Output>& views,
+                         const Settings& settings);
 
 // The recursive query with which asyncpg describes array types. Its parameter must be an oid[].
 bool isTypeLookup(const Tokens& query);

@@ -8,6 +8,8 @@ CREATE FUNCTION current_schemas(implicit boolean) RETURNS text[] RETURN
 CREATE FUNCTION pg_get_userbyid(id bigint) RETURNS text RETURN 'foreshard';
 CREATE FUNCTION pg_encoding_to_char(id bigint) RETURNS text RETURN 'UTF8';
 CREATE FUNCTION pg_is_in_recovery() RETURNS boolean RETURN false;
+-- Pools call this to reset a connection. No session can take such a lock.
+CREATE FUNCTION pg_advisory_unlock_all() RETURNS text RETURN '';
 CREATE FUNCTION quote_ident(name text) RETURNS text RETURN
     CASE WHEN name ~ '^[a-z_][a-z0-9_]*$' AND name !~ ('^(all|and|any|array|as|asc|both|case|cast|check|'
         || 'column|create|default|desc|distinct|do|else|end|for|from|full|grant|group|having|in|inner|into|'

@@ -41,8 +41,9 @@ const char* constantOfCall(const Token& name)
 // Each rule looks at the token `at_`, and returns whether it has consumed tokens.
 class CatalogRewriter {
 public:
-    CatalogRewriter(const Tokens& query, const std::vector<sql::Output>& views)
-        : in_(query), views_(views)
+    CatalogRewriter(const Tokens& query, const std::vector<sql::Output>& views,
+                    std::string_view database = {})
+        : in_(query), views_(views), database_(database)
     {
     }
 
@@ -59,6 +60,20 @@ public:
             if (one.is("(") || one.is("[")) ++depth;
         }
         return std::move(out_);
+    }
+
+    bool databaseName()
+    {
+        const auto isSchema = [](const Token& name) {
+            const Words all = {"public", "pg_catalog", "information_schema", "foreshard"};
+            return std::ranges::count(all, lowerCase(name.text)) > 0;
+        };
+        if (!next(0).isName() || !sameName(next(0).text, database_) || !next(1).is(".")
+            || !isSchema(next(2)) || !next(3).is(".") || tokenAt(in_, at_ - 1).is("."))
+            return false;
+        out_.emplace_back(next(2)).afterSpace = true;
+        at_ += 3;
+        return true;
     }
 
     bool schemaName()
@@ -175,6 +190,7 @@ private:
 
     const Tokens& in_;
     const std::vector<sql::Output>& views_;
+    std::string_view database_;
     std::size_t at_ = 0;
     Tokens out_;
 };
@@ -186,10 +202,13 @@ bool isTypeLookup(const Tokens& query)
     return tokenAt(query, 1).is("recursive") && tokenAt(query, 2).is("typeinfo_tree");
 }
 
-Tokens rewriteForCatalog(const Tokens& query, const std::vector<sql::Output>& views)
+Tokens rewriteForCatalog(const Tokens& query, const std::vector<sql::Output>& views,
+                         const Settings& settings)
 {
     using Rewriter = CatalogRewriter;
-    const Tokens unqualified = Rewriter(query, views).rewrite({&Rewriter::schemaName});
+    const Tokens local =
+        Rewriter(query, views, settings.values().at("database")).rewrite({&Rewriter::databaseName});
+    const Tokens unqualified = Rewriter(local, views).rewrite({&Rewriter::schemaName});
     return Rewriter(unqualified, views)
         .rewrite({&Rewriter::typeLookup, &Rewriter::select, &Rewriter::cast, &Rewriter::call});
 }

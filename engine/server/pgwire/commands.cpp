@@ -29,11 +29,13 @@ std::string joinedWords(const Tokens& words, std::size_t first, std::size_t end 
     return text;
 }
 
-Status checkIsolation(const Tokens& words)
+// Empty if the statement names none.
+std::string isolationLevelIn(const Tokens& words)
 {
-    if (!mentions(words, "repeatable") && !mentions(words, "serializable")) return {};
-    return refusedAt(words[0].at, "this isolation level",
-                     "each statement reads the newest rows; use READ COMMITTED");
+    const std::size_t level = findWord(words, 0, {"level"});
+    std::string name = lowerCase(tokenAt(words, level + 1).text);
+    if (name.empty() || name == "serializable") return name;
+    return name + ' ' + lowerCase(tokenAt(words, level + 2).text);
 }
 
 // Without an enclosing DECLARE, EXPLAIN or COPY.
@@ -60,8 +62,9 @@ Commands::Commands(Context context, const Settings& settings)
     : context_(std::move(context)),
       initial_(settings),
       settings_(settings),
-      selects_(
-          {context_.store, settings_, context_.mayContinue, context_.memory.bytesMax / kLagShare})
+      tables_(context_.store, settings_, context_.memory, context_.mayContinue),
+      selects_({context_.store, settings_, tables_, context_.mayContinue,
+                context_.memory.bytesMax / kLagShare})
 {
 }
 
@@ -106,7 +109,9 @@ Status Commands::changeTransaction(Portal& portal)
 {
     const Tokens& words = portal.tokens;
     if (isAnyOf(words[0], {"begin", "start"})) {
-        FS_TRY_STATUS(checkIsolation(words));
+        // An earlier statement of the same message is not part of the transaction.
+        if (transaction_ == Transaction::kIdle) tables_.endTransaction();
+        FS_TRY_STATUS(setIsolation(isolationLevelIn(words)));
         portal.tag = "BEGIN";
         transaction_ = Transaction::kOpen;
         return {};
@@ -130,15 +135,35 @@ void Commands::sync()
     std::erase_if(portals_, [](const auto& entry) { return !entry.second->isHeld; });
     if (afterTransaction_) settings_ = *afterTransaction_;
     afterTransaction_.reset();
+    settings_.endTransaction();
+    tables_.endTransaction();
+}
+
+Status Commands::setIsolation(const std::string& level)
+{
+    if (level.empty()) return {};
+    Settings changed = settings_;
+    FS_TRY_STATUS(changed.set("transaction_isolation", level));
+    if (tables_.hasRead() && changed.readsRepeatably() != settings_.readsRepeatably())
+        return Error{Errc::kUnsupported,
+                     "the isolation level cannot change: the transaction has read rows: set the "
+                     "level before the first query"};
+    settings_ = std::move(changed);
+    return {};
 }
 
 Status Commands::set(const Tokens& words)
 {
     const std::size_t first = isAnyOf(words[1], {"session", "local"}) ? 2 : 1;
-    if (isAnyOf(words[first], {"transaction", "characteristics"})) return checkIsolation(words);
+    const std::string level = settings_.values().at("transaction_isolation");
+    if (words[first].is("transaction")) return setIsolation(isolationLevelIn(words));
+    if (words[first].is("characteristics")) {
+        const std::string wanted = isolationLevelIn(words);
+        return wanted.empty() ? Status{} : settings_.set("default_transaction_isolation", wanted);
+    }
     if (words[0].is("reset") && words[1].is("all")) {
         settings_ = initial_;
-        return {};
+        return settings_.set("transaction_isolation", level);
     }
     const bool isZone = words[first].is("time");
     const bool isEncoding = words[first].is("names");
@@ -153,6 +178,7 @@ Status Commands::set(const Tokens& words)
     std::string value = joinedWords(words, sign + 1);
     if (words[0].is("reset") || isAnyOf(lastWord(words), {"default", "local"}))
         value = initial_.values().contains(name) ? initial_.values().at(name) : "";
+    if (name == "transaction_isolation") return setIsolation(value);
     if (words[1].is("local") && !afterTransaction_) afterTransaction_ = settings_;
     if (!words[1].is("local") && afterTransaction_)
         FS_TRY_STATUS(afterTransaction_->set(name, value));
@@ -215,22 +241,12 @@ Status Commands::fetch(Portal& portal, bool withRows) const
 Status Commands::copy(Portal& portal)
 {
     const Tokens& words = portal.tokens;
-    const std::size_t to = findWord(words, 0, {"to"});
-    if (!words[to].is("to")) return refusalOf(words[0]);
-    if (!words[to + 1].is("stdout"))
-        return refusedAt(words[to].at, "COPY to a file", "use TO STDOUT, or \\copy in psql");
-    Portal::Copy format;
-    for (std::size_t i = to + 2; i + 1 < words.size(); ++i) {
-        if (!isAnyOf(words[i], {"with", "(", ")", ",", "format", "text", "csv", "header", "true"}))
-            return refusedAt(words[i].at, "this COPY option", "use only FORMAT csv and HEADER");
-        format.isCsv = format.isCsv || words[i].is("csv");
-        format.hasHeader = format.hasHeader || words[i].is("header");
-    }
-    Tokens query = words[1].is("(") ? statementOf(words, 2, to - 1) : statementOf(words, 0, to);
-    if (!words[1].is("(")) query[0].text = query[0].sql = "table";
-    portal.copy = format;
+    if (!words[findWord(words, 0, {"to"})].is("to")) return refusalOf(words[0]);
+    FS_TRY(const CopyStatement statement, readCopyStatement(words));
+    portal.copy = statement.format;
+    portal.isBinary = {statement.format.isBinary};
     portal.tag = "COPY ";
-    return selects_.open(query, portal.rows, true);
+    return selects_.open(statement.query, portal.rows, true);
 }
 
 void Commands::discard(Portal& portal)

@@ -1,5 +1,6 @@
 #pragma once
 // The state of one connection, and the statements that change it. Knows nothing of messages.
+#include "engine/server/pgwire/copy_format.h"
 #include "engine/server/pgwire/parameters.h"
 #include "engine/server/pgwire/selects.h"
 
@@ -15,11 +16,6 @@ struct Prepared {
 
 // A statement with its parameters' values, or a cursor of DECLARE.
 struct Portal {
-    struct Copy {
-        bool isCsv = false;
-        bool hasHeader = false;
-    };
-
     Portal(QueryMemory& memory, Tokens statement) : tokens(std::move(statement)), rows(memory) {}
 
     Tokens tokens;
@@ -28,7 +24,7 @@ struct Portal {
     Cursor rows;
     bool hasRun = false;
     bool isHeld = false;  // beyond its transaction
-    std::optional<Copy> copy;
+    std::optional<CopyFormat> copy;
     std::string tag;  // the number of rows follows a final space
 };
 
@@ -70,6 +66,7 @@ private:
     Status dispatch(Portal& portal, bool withRows);
     Status changeTransaction(Portal& portal);
     Status set(const Tokens& words);
+    Status setIsolation(const std::string& level);
     Status show(Portal& portal) const;
     Status declare(const Tokens& words);
     Status fetch(Portal& portal, bool withRows) const;
@@ -80,6 +77,7 @@ private:
     const Settings initial_;
     Settings settings_;
     std::optional<Settings> afterTransaction_;  // once SET LOCAL has changed settings_
+    TableReader tables_;
     Selects selects_;
     Transaction transaction_ = Transaction::kIdle;
     std::map<std::string, std::shared_ptr<Prepared>> statements_;

@@ -110,7 +110,7 @@ Status Selects::inferParameters(const Tokens& query, Parameters& parameters)
     for (sql::DataType& type : types)
         if (context_.store.dialect() == sql::SqlDialect::kDefault) type.modifier = 0;
     if (handles(query)) {
-        Tokens rewritten = rewriteForCatalog(query, *views_);
+        Tokens rewritten = rewriteForCatalog(query, *views_, context_.settings);
         FS_TRY(const sql::QueryScope scope, scopeFor(rewritten));
         // Some statements, such as INTERVAL $1, can be parsed only with their values.
         if (auto found = sql::inferParameterTypes(std::move(rewritten), scope, types); found.ok())
@@ -139,7 +139,7 @@ Result<Selects::Planned> Selects::plan(const Tokens& statement)
     query[clause.end].afterSpace = true;
     query.erase(query.begin() + static_cast<std::ptrdiff_t>(clause.first),
                 query.begin() + static_cast<std::ptrdiff_t>(clause.end));
-    query = rewriteForCatalog(query, *views_);
+    query = rewriteForCatalog(query, *views_, context_.settings);
     FS_TRY(const sql::QueryScope scope, scopeFor(query));
     FS_TRY(sql::BatchQuery compiled, sql::BatchQuery::compile(std::move(query), scope));
     Planned planned{std::make_shared<sql::BatchQuery>(std::move(compiled)), std::move(clause.keys)};
@@ -161,9 +161,8 @@ Status Selects::open(const Tokens& statement, Cursor& cursor, bool withRows)
     for (const sql::BatchQuery::Source& source : planned.query->sources()) {
         const sql::WantedKeys& keys = planned.keys ? planned.keys : source.keys;
         FS_TRY(tables.emplace_back(),
-               tableNamed(*views_, source.table.name) != nullptr
-                   ? context_.store.read(source.table, keys, mayContinue)
-                   : readSystemTable(source.table, context_.store, context_.settings, mayContinue));
+               context_.tables.read(source.table, tableNamed(*views_, source.table.name) != nullptr,
+                                    keys));
     }
     const auto watch = [&](std::size_t bytes) -> Status {
         FS_TRY_STATUS(mayContinue());
@@ -190,7 +189,7 @@ Status Selects::explain(const Tokens& statement, Cursor& cursor)
 
 Status Selects::subscribe(const Tokens& statement, Cursor& cursor, bool withRows)
 {
-    const Tokens words = rewriteForCatalog(statement, *views_);
+    const Tokens words = rewriteForCatalog(statement, *views_, context_.settings);
     const std::size_t name = tokenAt(words, 1).is("to") ? 2 : 1;
     const sql::Output* const view = tableNamed(*views_, tokenAt(words, name).text);
     if (view == nullptr || words.size() != name + 2)

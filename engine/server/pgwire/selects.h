@@ -4,7 +4,7 @@
 #include "engine/query/adhoc/batch_query.h"
 #include "engine/server/pgwire/cursor.h"
 #include "engine/server/pgwire/parameters.h"
-#include "engine/server/pgwire/settings.h"
+#include "engine/server/pgwire/table_reader.h"
 
 namespace foreshard::pg {
 
@@ -13,6 +13,7 @@ public:
     struct Context {
         ViewStore& store;
         const Settings& settings;
+        TableReader& tables;
         MayWait mayContinue;  // fails after a cancellation or the timeout
         std::size_t lagBytesMax = 0;
     };

@@ -72,24 +72,6 @@ Bytes rowDescription(const Portal& portal, sql::SqlDialect dialect, const Client
     return body;
 }
 
-// With the delimiter after it. A null `text` is NULL.
-void appendCopyField(Bytes& line, const std::string* text, bool isCsv)
-{
-    if (text == nullptr) {
-        line += isCsv ? "" : "\\N";
-    } else if (isCsv) {
-        const bool isPlain = !text->empty() && text->find_first_of(",\"\r\n\\") == Bytes::npos;
-        line += isPlain ? *text : inQuotes(*text, '"');
-    } else {
-        for (const char c : *text) {
-            const std::size_t special = BytesView("\\\t\r\n").find(c);
-            if (special != BytesView::npos) line += '\\';
-            line += special == BytesView::npos ? c : "\\trn"[special];
-        }
-    }
-    line += isCsv ? ',' : '\t';
-}
-
 class Session {
 public:
     Session(const SessionContext& context, const Settings& settings)
@@ -294,6 +276,8 @@ private:
         if (portal.copy) beginCopy(portal);
         if (portal.copy || rowsMax <= 0) rowsMax = INT64_MAX;
         FS_TRY(const std::int64_t count, sendRows(portal, rowsMax));
+        if (portal.copy && portal.copy->isBinary)
+            wire_.send('d', std::exchange(copyPrefix_, {}).append(kBinaryCopyEnd));
         if (portal.copy) wire_.send('c');
         const std::string& tag = portal.tag;
         if (count == rowsMax || portal.rows.isSubscription())
@@ -309,8 +293,12 @@ private:
     {
         const sql::Fields& columns = portal.rows.columns();
         Bytes formats;
-        putNumber(formats, 3, columns.size());
-        wire_.send('H', formats.append(2 * columns.size(), '\0'));
+        putNumber(formats, 1, portal.copy->isBinary);
+        putNumber(formats, 2, columns.size());
+        for (std::size_t i = 0; i < columns.size(); ++i)
+            putNumber(formats, 2, portal.copy->isBinary);
+        wire_.send('H', formats);
+        copyPrefix_ = portal.copy->isBinary ? kBinaryCopySignature : "";
         if (!portal.copy->hasHeader) return;
         Bytes line;
         for (const sql::Field& column : columns)
@@ -345,17 +333,19 @@ private:
     Status sendRow(const Portal& portal, const sql::RowBatch& cells)
     {
         const ValueWriter writer(commands_.settings(), dialect());
+        const bool isLine = portal.copy && !portal.copy->isBinary;
         row_.clear();
-        if (!portal.copy) putNumber(row_, 2, cells.columns.size());
+        if (portal.copy) row_ += std::exchange(copyPrefix_, {});
+        if (!isLine) putNumber(row_, 2, cells.columns.size());
         for (std::size_t i = 0; i < cells.columns.size(); ++i) {
             const sql::Column& column = cells.columns[i];
             const bool hasValue = !column.isNullAt(0);
             value_.clear();
-            const bool isBinary = !portal.copy && isBinaryAt(portal.isBinary, i);
+            const bool isBinary = isBinaryAt(portal.isBinary, i);
             if (hasValue)
                 FS_TRY_STATUS(isBinary ? writer.writeBinary(value_, column)
                                        : writer.writeText(value_, column));
-            if (portal.copy) {
+            if (isLine) {
                 appendCopyField(row_, hasValue ? &value_ : nullptr, portal.copy->isCsv);
                 continue;
             }
@@ -363,7 +353,7 @@ private:
             putNumber(row_, 4, hasValue ? value_.size() : SIZE_MAX);
             row_ += value_;
         }
-        if (portal.copy) {
+        if (isLine) {
             row_.back() = '\n';
             FS_TRY_STATUS(encoding().encode(row_));
         }
@@ -380,6 +370,7 @@ private:
     Settings::Values reported_;
     bool mayHaveNewSettings_ = true;
     bool isReady_ = false;
+    Bytes copyPrefix_;  // of the next CopyData
     Bytes row_;
     Bytes value_;
 };

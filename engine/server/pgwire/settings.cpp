@@ -6,6 +6,7 @@
 
 #include <array>
 #include <sstream>
+#include <utility>
 
 namespace foreshard::pg {
 namespace {
@@ -33,8 +34,8 @@ constexpr auto kKnownSettings = std::to_array<KnownSetting>({
     {"IntervalStyle", "postgres", true, "postgres"},
     {"standard_conforming_strings", "on", true, "on true"},
     {"bytea_output", "hex", false, "hex"},
-    {"default_transaction_isolation", "read committed", false, "read"},
-    {"transaction_isolation", "read committed", false, "read"},
+    {"default_transaction_isolation", "read committed"},
+    {"transaction_isolation", "read committed"},
     {"default_transaction_read_only", "on", true, "on true off false default"},
     {"transaction_read_only", "on", false, "on true"},
     {"integer_datetimes", "on", true, ""},
@@ -57,6 +58,17 @@ Status checkFixedSetting(const KnownSetting& setting, const std::string& value)
                  std::string(setting.name) + " cannot be '" + value + "': keep its default"};
 }
 
+const char* isolationName(bool repeats) { return repeats ? "repeatable read" : "read committed"; }
+
+Result<bool> isRepeatable(const std::string& level)
+{
+    const std::string words = lowerCase(level);
+    if (words.starts_with("read")) return false;
+    if (words == isolationName(true)) return true;
+    return Error{Errc::kUnsupported, "the isolation level '" + level + "' is not supported"}
+        .withAdvice("use READ COMMITTED or REPEATABLE READ");
+}
+
 }  // namespace
 
 Result<Settings> Settings::of(const Values& startup)
@@ -77,6 +89,7 @@ Result<Settings> Settings::of(const Values& startup)
         if (const std::size_t at = word.find('='); at != std::string::npos)
             FS_TRY_STATUS(settings.set(lowerCase(word.substr(0, at)), word.substr(at + 1)));
     }
+    settings.endTransaction();
     return settings;
 }
 
@@ -97,6 +110,12 @@ Status Settings::set(const std::string& name, const std::string& value)
         values_[name] = encoding_.name();
         return {};
     }
+    if (name == "transaction_isolation" || name == "default_transaction_isolation") {
+        FS_TRY(const bool repeats, isRepeatable(value));
+        (name == "transaction_isolation" ? readsRepeatably_ : repeatsByDefault_) = repeats;
+        values_[name] = isolationName(repeats);
+        return {};
+    }
     if (name == "timezone") {
         std::string zone = sameName(value, "UTC") || value == "Etc/UTC" ? "" : value;
         // JDBC sends POSIX names, whose offsets count westwards.
@@ -115,6 +134,12 @@ Status Settings::set(const std::string& name, const std::string& value)
     }
     values_[name] = value;
     return {};
+}
+
+void Settings::endTransaction()
+{
+    if (std::exchange(readsRepeatably_, repeatsByDefault_) != repeatsByDefault_)
+        values_["transaction_isolation"] = isolationName(repeatsByDefault_);
 }
 
 Settings::Values Settings::reported() const

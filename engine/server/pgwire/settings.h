@@ -25,6 +25,9 @@ public:
     const TimeZone& zone() const { return zone_; }
     // For the planner; empty for UTC.
     const std::string& zoneName() const { return zoneName_; }
+    bool readsRepeatably() const { return readsRepeatably_; }
+    // Gives transaction_isolation its default.
+    void endTransaction();
     Nanos timeout() const { return timeout_; }  // 0: none
 
 private:
@@ -33,6 +36,8 @@ private:
     TimeZone zone_;
     std::string zoneName_;
     Nanos timeout_{0};
+    bool readsRepeatably_ = false;
+    bool repeatsByDefault_ = false;
 };
 
 }  // namespace foreshard::pg

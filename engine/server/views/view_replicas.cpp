@@ -16,6 +16,25 @@ constexpr Nanos kStaleAfter = 3s;
 constexpr Nanos kUnusedViewLasts = 1h;
 constexpr Nanos kAskWaiterEvery = 50ms;
 
+// A partition's `rows` is a RowIndex.
+template <class Partition>
+sql::RowPages rowsOfPartitions(const std::vector<Partition>& partitions, const sql::Output& view,
+                               const sql::WantedKeys& keys)
+{
+    sql::RowPages all;
+    sql::PageWriter found;
+    for (const Partition& partition : partitions) {
+        const sql::RowIndex& index = partition.rows;
+        if (!keys) {
+            all.insert(all.end(), index.pages().begin(), index.pages().end());
+            continue;
+        }
+        for (const Bytes& key : *keys)
+            index.find(view, key, found);
+    }
+    return keys ? found.take() : all;
+}
+
 }  // namespace
 
 struct ViewReplicas::Subscriber {
@@ -55,14 +74,6 @@ struct ViewReplicas::Replica {
         Instant askedAt;
         Instant freshUntil;
     };
-
-    sql::RowPages allRows() const
-    {
-        sql::RowPages all;
-        for (const Partition& partition : partitions)
-            all.insert(all.end(), partition.rows.pages().begin(), partition.rows.pages().end());
-        return all;
-    }
 
     Bytes view;
     std::uint64_t id = SystemRandom().next();
@@ -130,12 +141,23 @@ Result<sql::RowPages> ViewReplicas::read(const sql::Output& view, const sql::Wan
 {
     Lock lock(mutex_);
     FS_TRY(const auto replica, open(lock, view, mayWait));
-    if (!keys) return replica->allRows();
-    sql::PageWriter found;
-    for (const Bytes& key : *keys)
-        for (const Replica::Partition& partition : replica->partitions)
-            partition.rows.find(view, key, found);
-    return found.take();
+    return rowsOfPartitions(replica->partitions, view, keys);
+}
+
+Result<ViewSnapshot> ViewReplicas::snapshot(const sql::Output& view, const MayWait& mayWait)
+{
+    struct Frozen {
+        sql::RowIndex rows;
+    };
+    Lock lock(mutex_);
+    FS_TRY(const auto replica, open(lock, view, mayWait));
+    std::vector<Frozen> partitions;
+    partitions.reserve(replica->partitions.size());
+    for (const Replica::Partition& partition : replica->partitions)
+        partitions.push_back({partition.rows});
+    return ViewSnapshot([partitions = std::move(partitions), view](const sql::WantedKeys& keys) {
+        return rowsOfPartitions(partitions, view, keys);
+    });
 }
 
 Result<ViewChanges> ViewReplicas::subscribe(const sql::Output& view, std::size_t lagBytesMax,
@@ -144,7 +166,7 @@ Result<ViewChanges> ViewReplicas::subscribe(const sql::Output& view, std::size_t
     Lock lock(mutex_);
     FS_TRY(const auto replica, open(lock, view, mayWait));
     const auto subscriber = std::make_shared<Subscriber>(Subscriber{lagBytesMax});
-    subscriber->push(replica->allRows());
+    subscriber->push(rowsOfPartitions(replica->partitions, view, {}));
     replica->subscribers.push_back(subscriber);
     return ViewChanges([this, replica, subscriber](const MayWait& again) -> Result<sql::RowPages> {
         Lock waiting(mutex_);

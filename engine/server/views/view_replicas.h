@@ -28,6 +28,7 @@ public:
     sql::SqlDialect dialect() const override { return dialect_; }
     Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& keys,
                                const MayWait& mayWait) override;
+    Result<ViewSnapshot> snapshot(const sql::Output& view, const MayWait& mayWait) override;
     Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
                                   const MayWait& mayWait) override;
     Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) override;

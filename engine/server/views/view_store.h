@@ -16,6 +16,9 @@ using ViewList = std::shared_ptr<const std::vector<sql::Output>>;
 // Gives all rows of a view, and with each later call the next changes.
 using ViewChanges = std::function<Result<sql::RowPages>(const MayWait&)>;
 
+// Gives the rows that a view had at one moment. Never blocks.
+using ViewSnapshot = std::function<sql::RowPages(const sql::WantedKeys&)>;
+
 class ViewStore {
 public:
     virtual ~ViewStore() = default;
@@ -25,6 +28,7 @@ public:
     virtual sql::SqlDialect dialect() const = 0;
     virtual Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& keys,
                                        const MayWait& mayWait) = 0;
+    virtual Result<ViewSnapshot> snapshot(const sql::Output& view, const MayWait& mayWait) = 0;
     // The subscription fails with kBusy once more than `lagBytesMax` of changes wait.
     virtual Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
                                           const MayWait& mayWait) = 0;

@@ -1,0 +1,29 @@
+#pragma once
+// The statement COPY ... TO STDOUT, and the text, CSV and binary forms of its rows. Pure.
+#include "engine/server/pgwire/words.h"
+
+namespace foreshard::pg {
+
+struct CopyFormat {
+    bool isCsv = false;
+    bool isBinary = false;
+    bool hasHeader = false;
+};
+
+struct CopyStatement {
+    Tokens query = {};
+    CopyFormat format = {};
+};
+
+// REQUIRES: the statement has the word TO.
+Result<CopyStatement> readCopyStatement(const Tokens& words);
+
+// Of the text or CSV form, with the delimiter after it. A null `text` is NULL.
+void appendCopyField(Bytes& line, const std::string* text, bool isCsv);
+
+// The binary form has the body of a DataRow for each row. Clients expect the signature in the same
+// message as the first row, or as the end.
+inline constexpr BytesView kBinaryCopySignature{"PGCOPY\n\xFF\r\n\0\0\0\0\0\0\0\0\0", 19};
+inline constexpr BytesView kBinaryCopyEnd = "\xFF\xFF";
+
+}  // namespace foreshard::pg
