@@ -28,7 +28,9 @@ private Q_SLOTS:
         const Result<UniqueFd> file = openFile(path, O_RDWR | O_CREAT, "create");
         QVERIFY(file.ok());
         DirectWriter writer;
-        if (!writer.isAvailable(file->get())) QSKIP("the file system refuses O_DIRECT");
+        // PosixDisk then uses the page cache instead, which tst_posix_disk covers.
+        if (!writer.isAvailable(file->get()))
+            QSKIP("TMPDIR's file system refuses O_DIRECT, as tmpfs does before Linux 6.6");
         std::seed_seq seed{1};
         std::mt19937 random(seed);
         Bytes expected;
