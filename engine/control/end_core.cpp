@@ -69,6 +69,8 @@ bool EndCore::outputsSettled(Instant now, bool stopping, Effects& effects)
     bool pending = false;
     for (const auto& [id, owner] : view_.assignment.shards)
         pending = pending || view_.reported(id)->outputsPending > 0;
+    // Those outputs stay in the checkpoints, and the next run delivers them.
+    if (pending && view_.edge.report().awaitsInput) return true;
     const SinkMonitor::Settled sink = parts_.sink.settle(pending, now);
     if (sink.ask) effects.send("sink", SinkAsk{});
     return sink.settled && !pending;

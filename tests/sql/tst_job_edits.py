@@ -479,6 +479,17 @@ class Sinks(EditTest):
         self.assertEqual(self.database("SELECT * FROM t"), [("a", 2), ("b", 1)])
         self.assert_views(pieces="a,2 b,1")
 
+    def test_a_table_is_added_while_a_kept_sink_has_pending_rows(self):
+        self.sql(*self.SINKS, lines=self.LINES, pieces=PIECES)
+        self.sell("tea,a,3")
+        # The second batch closes the row's round, unless the first one has done so.
+        with mock.patch.dict(os.environ, FORESHARD_CRASH_AT="batch.durable:2"):
+            self.sql(*self.SINKS, code=None, lines=self.LINES, pieces=PIECES)
+        self.tables = SHOPS + SALES
+        self.sql(*self.SINKS, "--reprocess", lines=self.LINES, pieces=TOWNS)
+        self.assertEqual(self.dues(), [4, 8, 12])
+        self.assertEqual(self.database("SELECT town, n FROM t"), [("Bern", 5), ("Chur", 1)])
+
     def test_a_killed_job_is_edited_and_the_command_is_repeated_after_any_kill(self):
         self.sql(*self.SINKS, lines=self.LINES, pieces=PIECES)
         written = self.read("lines.csv")

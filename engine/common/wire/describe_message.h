@@ -103,6 +103,7 @@ FS_MESSAGE(EdgeReport)
     FS_DETAIL(holdsVersion, HoldsVersion);
     FS_DETAIL(held, Held);
     FS_DETAIL(stages, Stages);
+    FS_DETAIL(awaitsInput, AwaitsInput);
 }
 
 FS_DESCRIBE(Seam)

@@ -531,6 +531,7 @@ struct EdgeReport {
   stages @12 :List(EdgeStageReport);
   failureReason @13 :UInt8;
   failureAdviceBytes @14 :UInt32;
+  awaitsInput @15 :Bool;
 }
 
 struct BusyRange {

@@ -59,6 +59,9 @@ public:
     void abandon(std::uint64_t round);
     // No round is in flight, and none is needed or possible.
     bool isIdle() const;
+    // The run began inside a transaction or the loading of a table. The sink commits only at the
+    // end of a round, so outputs from before the start wait for more input.
+    bool awaitsInput() const { return !progress_.rounds.mayEndRound() && !pace_.hasStartedRound(); }
     // Where the outputs' next rounds end at the earliest.
     std::vector<OutputRound> pending() const;
 

@@ -13,6 +13,7 @@ public:
 
     void noteFullBlock(Instant now) { fullBlockAt_ = now; }
     void noteRound(Instant now) { starts_.push_back(roundAt_ = now); }
+    bool hasStartedRound() const { return roundAt_ != Instant{}; }
     void noteInFlight(std::uint64_t rounds)
     {
         while (starts_.size() > rounds)

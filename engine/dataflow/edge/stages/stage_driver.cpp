@@ -491,6 +491,7 @@ void StageDriver::closeTick(EdgeReport& report)
     rounds_.commits().repeat(rounds_.pending());
     sendToSink(rounds_.commits(), context_.env.network);
     report.stages = progress_.stages;
+    report.awaitsInput = rounds_.awaitsInput();
     report.source.tables = tables_.measure(context_.env.strand.now(), progress_.tables);
     if (shuffles_) shuffles_->describe(report.source, finished_);
     for (EdgeShardReport& shard : report.shards)
