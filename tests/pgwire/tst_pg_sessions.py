@@ -99,7 +99,7 @@ class Sessions(ServingTest):
         self.assertEqual(self.rows('''SELECT shop.public.totals.n FROM "shop"."public"."totals"
             WHERE shop = 'north' '''), [(2,)])
         self.assertEqual(self.rows("SELECT count(*) FROM shop.information_schema.views"), [(1,)])
-        self.assert_fails("0A000", "SELECT * FROM other.public.totals")
+        self.assert_fails("42000", "SELECT * FROM other.public.totals")
 
     def test_a_pool_of_asyncpg_resets_its_connection(self):
         async def count_twice():

@@ -1,7 +1,9 @@
 # The PostgreSQL protocol server of --pg-listen.
 fs_find_deferred_library(SSL libssl)
 fs_add_module(server_pgwire
-    SOURCES catalog.cpp catalog_rewrite.cpp client_encoding.cpp commands.cpp copy_format.cpp
+    SOURCES catalog.cpp catalog_rewrite.cpp catalog_source.cpp names.cpp prepare_query.cpp
+        relations.cpp resolve_names.cpp
+        client_encoding.cpp commands.cpp copy_format.cpp
         cursor.cpp login.cpp parameters.cpp selects.cpp server.cpp session.cpp settings.cpp
         socket_channel.cpp system_tables.cpp table_reader.cpp value_writer.cpp values.cpp wire.cpp
     DEPENDS fs_server_views

@@ -37,6 +37,40 @@ std::vector<Tokens> readDeclarations()
     return all;
 }
 
+const std::vector<Tokens>& allDeclarations()
+{
+    static const std::vector<Tokens> kDeclarations = readDeclarations();
+    return kDeclarations;
+}
+
+Catalog listSystemRelations()
+{
+    constexpr Oid kFirstOid = 12'000;
+    Catalog catalog{{{kCatalogSchema, "pg_catalog"},
+                     {kStatusSchema, "foreshard"},
+                     {kInformationSchema, "information_schema"}}};
+    const auto add = [&catalog](const std::string& name, const sql::Fields& columns) {
+        if (name.starts_with('$')) return;
+        const std::size_t dot = name.find('.');
+        const Oid schema = dot == std::string::npos ? kCatalogSchema
+                                                    : catalog.schemaNamed(name.substr(0, dot))->oid;
+        catalog.relations.push_back({kFirstOid + std::ssize(catalog.relations), schema,
+                                     name.substr(dot + 1), RelationKind::kTable, columns});
+    };
+    for (const sql::Output& table : systemTables())
+        add(table.name, table.columns);
+    for (const Tokens& declaration : allDeclarations())
+        if (declaration[1].is("view")) add(declaration[2].text, {});
+    for (const char* name :
+         {"pg_collation",       "pg_constraint", "pg_depend",      "pg_extension",
+          "pg_foreign_table",   "pg_indexes",    "pg_inherits",    "pg_matviews",
+          "pg_policy",          "pg_proc",       "pg_publication", "pg_publication_namespace",
+          "pg_publication_rel", "pg_range",      "pg_rewrite",     "pg_sequence",
+          "pg_statistic_ext",   "pg_trigger",    "pg_tablespace",  "pg_roles"})
+        add(name, {});
+    return catalog;
+}
+
 std::string sessionFunctions(const std::set<std::string>& used, const Settings& settings)
 {
     std::string text;
@@ -58,27 +92,30 @@ std::string sessionFunctions(const std::set<std::string>& used, const Settings& 
 
 }  // namespace
 
-Result<sql::QueryScope> scopeOf(const Tokens& query, const std::vector<sql::Output>& views,
-                                const Settings& settings)
+const Catalog& systemCatalog()
 {
-    static const std::vector<Tokens> kDeclarations = readDeclarations();
-    sql::QueryScope scope{views, {}, settings.zoneName()};
+    static const Catalog kCatalog = listSystemRelations();
+    return kCatalog;
+}
+
+Status declareCatalog(const Tokens& query, const Settings& settings, sql::QueryScope& scope)
+{
     std::set<std::string> used;
     addUsedNames(query, used);
-    const auto isNeeded = [&](const std::string& name) {
-        return used.contains(name) && tableNamed(views, name) == nullptr;
-    };
-    for (const Tokens& declaration : kDeclarations) {
-        if (!isNeeded(declaration[2].text + (declaration[1].is("function") ? "(" : ""))) continue;
+    for (const Tokens& declaration : scope.declarations)
         addUsedNames(declaration, used);
-        scope.declarations.push_back(declaration);
+    std::vector<Tokens> needed;
+    for (const Tokens& declaration : allDeclarations()) {
+        if (!used.contains(declaration[2].text + (declaration[1].is("function") ? "(" : "")))
+            continue;
+        addUsedNames(declaration, used);
+        needed.push_back(declaration);
     }
-    FS_TRY_STATUS(splitStatements(sessionFunctions(used, settings), scope.declarations));
-    std::ranges::reverse(scope.declarations);
+    FS_TRY_STATUS(splitStatements(sessionFunctions(used, settings), needed));
+    scope.declarations.insert(scope.declarations.begin(), needed.rbegin(), needed.rend());
     for (const sql::Output& table : systemTables())
-        if (isNeeded(table.name) || (views.empty() && table.name == "shards"))
-            scope.tables.push_back(table);
-    return scope;
+        if (used.contains(table.name)) scope.tables.push_back(table);
+    return {};
 }
 
 }  // namespace foreshard::pg

@@ -1,22 +1,23 @@
 #pragma once
 // Makes PostgreSQL's catalog available to the planner.
 #include "engine/query/sql/compile_query.h"
+#include "engine/server/pgwire/names.h"
 #include "engine/server/pgwire/settings.h"
-#include "engine/server/pgwire/words.h"
 
 namespace foreshard::pg {
 
-// Removes database and schema names, and replaces the constructs of clients' catalog queries that
-// the planner lacks by equivalents for this catalog.
-Tokens rewriteForCatalog(const Tokens& query, const std::vector<sql::Output>& views,
-                         const Settings& settings);
+// The schemas pg_catalog, information_schema and foreshard, with their relations.
+const Catalog& systemCatalog();
+
+// Replaces the constructs of clients' catalog queries that the planner lacks by equivalents for
+// this catalog. REQUIRES: the names of relations are resolved.
+Tokens rewriteForCatalog(const Tokens& query, const NameScope& scope);
 
 // The recursive query with which asyncpg describes array types. Its parameter must be an oid[].
 bool isTypeLookup(const Tokens& query);
 
-// The views, and the system tables and declarations that a rewritten query needs. Declarations may
-// contain the settings and the current time.
-Result<sql::QueryScope> scopeOf(const Tokens& query, const std::vector<sql::Output>& views,
-                                const Settings& settings);
+// Adds the system tables and declarations that a rewritten query and the scope's declarations need.
+// They may contain the settings and the current time.
+Status declareCatalog(const Tokens& query, const Settings& settings, sql::QueryScope& scope);
 
 }  // namespace foreshard::pg

@@ -19,8 +19,7 @@ CREATE FUNCTION quote_ident(name text) RETURNS text RETURN
 CREATE FUNCTION parse_ident(name text) RETURNS text[] RETURN string_to_array(replace(name, '"', ''), '.');
 
 CREATE VIEW pg_namespace AS
-    SELECT oid, nspname, 10 AS nspowner, NULL::text[] AS nspacl
-    FROM (VALUES (11, 'pg_catalog'), (2200, 'public'), (2201, 'foreshard')) AS n (oid, nspname);
+    SELECT oid, name AS nspname, 10 AS nspowner, NULL::text[] AS nspacl FROM "$schemas";
 
 CREATE VIEW pg_database AS
     SELECT 1 AS oid, current_database() AS datname, 10 AS datdba, 6 AS encoding, 'C' AS datcollate,
@@ -28,7 +27,7 @@ CREATE VIEW pg_database AS
         true AS datallowconn, false AS datistemplate;
 
 CREATE VIEW pg_class AS
-    SELECT oid, name AS relname, if(is_view, 2200, 2201) AS relnamespace, if(is_view, 'v', 'r') AS relkind,
+    SELECT oid, name AS relname, schema AS relnamespace, kind AS relkind,
         10 AS relowner, 0 AS relam, 0 AS relchecks, 0 AS reltype, 0 AS reloftype, 0 AS reltablespace,
         0 AS reltoastrelid, -1 AS reltuples, 'p' AS relpersistence, 'd' AS relreplident,
         false AS relhasindex, false AS relhasrules, false AS relhastriggers, false AS relhassubclass,
@@ -69,18 +68,18 @@ CREATE VIEW pg_enum AS
 CREATE VIEW pg_index AS SELECT oid AS indexrelid, oid AS indrelid FROM "$types" WHERE false;
 
 CREATE VIEW pg_views AS
-    SELECT 'public' AS schemaname, name AS viewname, 'foreshard' AS viewowner FROM "$relations" WHERE is_view;
+    SELECT schema_name AS schemaname, name AS viewname, 'foreshard' AS viewowner FROM "$relations" WHERE kind = 'v';
 CREATE VIEW pg_tables AS
-    SELECT 'foreshard' AS schemaname, name AS tablename, 'foreshard' AS tableowner
-    FROM "$relations" WHERE NOT is_view;
+    SELECT schema_name AS schemaname, name AS tablename, 'foreshard' AS tableowner
+    FROM "$relations" WHERE kind = 'r';
 
 CREATE VIEW "information_schema.schemata" AS
     SELECT current_database() AS catalog_name, nspname AS schema_name, 'foreshard' AS schema_owner
     FROM pg_namespace;
 
 CREATE VIEW "information_schema.tables" AS
-    SELECT current_database() AS table_catalog, if(is_view, 'public', 'foreshard') AS table_schema,
-        name AS table_name, if(is_view, 'VIEW', 'BASE TABLE') AS table_type, 'NO' AS is_insertable_into
+    SELECT current_database() AS table_catalog, schema_name AS table_schema,
+        name AS table_name, if(kind <> 'r', 'VIEW', 'BASE TABLE') AS table_type, 'NO' AS is_insertable_into
     FROM "$relations";
 
 CREATE VIEW "information_schema.views" AS
@@ -88,7 +87,7 @@ CREATE VIEW "information_schema.views" AS
     FROM "information_schema.tables" WHERE table_type = 'VIEW';
 
 CREATE VIEW "information_schema.columns" AS
-    SELECT current_database() AS table_catalog, if(is_view, 'public', 'foreshard') AS table_schema,
+    SELECT current_database() AS table_catalog, schema_name AS table_schema,
         table_name, name AS column_name, number AS ordinal_position, NULL::text AS column_default,
         'YES' AS is_nullable, sql_name AS data_type, NULL::bigint AS character_maximum_length,
         NULL::bigint AS numeric_precision, NULL::bigint AS numeric_scale, 'pg_catalog' AS udt_schema,

@@ -41,11 +41,7 @@ const char* constantOfCall(const Token& name)
 // Each rule looks at the token `at_`, and returns whether it has consumed tokens.
 class CatalogRewriter {
 public:
-    CatalogRewriter(const Tokens& query, const std::vector<sql::Output>& views,
-                    std::string_view database = {})
-        : in_(query), views_(views), database_(database)
-    {
-    }
+    CatalogRewriter(const Tokens& query, const NameScope& scope) : in_(query), scope_(scope) {}
 
     Tokens rewrite(std::initializer_list<bool (CatalogRewriter::*)()> rules)
     {
@@ -62,30 +58,13 @@ public:
         return std::move(out_);
     }
 
-    bool databaseName()
-    {
-        const auto isSchema = [](const Token& name) {
-            const Words all = {"public", "pg_catalog", "information_schema", "foreshard"};
-            return std::ranges::count(all, lowerCase(name.text)) > 0;
-        };
-        if (!next(0).isName() || !sameName(next(0).text, database_) || !next(1).is(".")
-            || !isSchema(next(2)) || !next(3).is(".") || tokenAt(in_, at_ - 1).is("."))
-            return false;
-        out_.emplace_back(next(2)).afterSpace = true;
-        at_ += 3;
-        return true;
-    }
-
+    // That of a function or type.
     bool schemaName()
     {
-        if (!next(0).isName() || !next(1).is(".") || !next(2).isName()) return false;
-        const std::string schema = lowerCase(next(0).text);
-        const bool isHidden = schema == "foreshard" && tableNamed(views_, next(2).text) != nullptr;
-        if (schema == "information_schema" || isHidden)
-            return replace(at_ + 3, inQuotes(schema + '.' + next(2).text, '"'));
-        if (schema != "public" && schema != "pg_catalog" && schema != "foreshard") return false;
-        if (next(3).is(".") && sameName(next(2).text, "public")) at_ += 2;
-        if (next(2).isName()) out_.emplace_back(next(2)).afterSpace = true;
+        if (!sameName(next(0).text, "pg_catalog") || !next(0).isName() || !next(1).is(".")
+            || !next(2).isName())
+            return false;
+        out_.emplace_back(next(2)).afterSpace = true;
         at_ += 3;
         return true;
     }
@@ -96,7 +75,7 @@ public:
             return replace(at_ + 2, "");
         const bool isLiteral = next(0).kind == Token::Kind::kString;
         if (isLiteral && next(1).is(":") && next(3).is("regclass"))
-            return replace(at_ + 4, std::to_string(relationOid(views_, next(0).text)));
+            return replace(at_ + 4, std::to_string(relationOid(next(0).text)));
         if (!next(0).is(":") || !next(1).is(":")) return false;
         if (next(2).is("oid")) return replace(at_ + 3, "::int8");
         const bool isName = isAnyOf(next(2), {"name", "regclass", "regtype", "regproc"});
@@ -159,6 +138,15 @@ public:
 private:
     const Token& next(std::size_t ahead) const { return tokenAt(in_, at_ + ahead); }
 
+    // 0 if there is no such relation.
+    Oid relationOid(const std::string& name) const
+    {
+        std::vector<Tokens> words;
+        if (!splitStatements(name, words).ok() || words.empty()) return 0;
+        const Relation* const relation = scope_.relationNamed(dottedNameAt(words[0], 0).parts);
+        return relation == nullptr ? 0 : relation->oid;
+    }
+
     std::string textOf(std::size_t first, std::size_t end) const
     {
         std::string text;
@@ -170,8 +158,7 @@ private:
     bool joinsEmptyCatalog(std::size_t from, std::size_t end) const
     {
         for (std::size_t i = from; i < end; i = findWord(in_, i + 1, {",", "join"}))
-            if (isEmptyCatalog(in_[i + 1]) && tableNamed(views_, in_[i + 1].text) == nullptr
-                && !isAnyOf(in_[i - 1], {"left", "outer", "full"}))
+            if (isEmptyCatalog(in_[i + 1]) && !isAnyOf(in_[i - 1], {"left", "outer", "full"}))
                 return true;
         return false;
     }
@@ -189,8 +176,7 @@ private:
     }
 
     const Tokens& in_;
-    const std::vector<sql::Output>& views_;
-    std::string_view database_;
+    const NameScope& scope_;
     std::size_t at_ = 0;
     Tokens out_;
 };
@@ -202,14 +188,11 @@ bool isTypeLookup(const Tokens& query)
     return tokenAt(query, 1).is("recursive") && tokenAt(query, 2).is("typeinfo_tree");
 }
 
-Tokens rewriteForCatalog(const Tokens& query, const std::vector<sql::Output>& views,
-                         const Settings& settings)
+Tokens rewriteForCatalog(const Tokens& query, const NameScope& scope)
 {
     using Rewriter = CatalogRewriter;
-    const Tokens local =
-        Rewriter(query, views, settings.values().at("database")).rewrite({&Rewriter::databaseName});
-    const Tokens unqualified = Rewriter(local, views).rewrite({&Rewriter::schemaName});
-    return Rewriter(unqualified, views)
+    const Tokens unqualified = Rewriter(query, scope).rewrite({&Rewriter::schemaName});
+    return Rewriter(unqualified, scope)
         .rewrite({&Rewriter::typeLookup, &Rewriter::select, &Rewriter::cast, &Rewriter::call});
 }
 

@@ -29,6 +29,16 @@ std::string joinedWords(const Tokens& words, std::size_t first, std::size_t end 
     return text;
 }
 
+std::string joinedNames(const Tokens& words, std::size_t first)
+{
+    std::vector<std::string> names;
+    for (const Token& word : statementOf(words, first))
+        if (word.kind != Token::Kind::kEnd && !word.is(","))
+            names.push_back(
+                quotedName(word.kind == Token::Kind::kString ? word.text : objectName(word)));
+    return sql::planner::listText(names);
+}
+
 // Empty if the statement names none.
 std::string isolationLevelIn(const Tokens& words)
 {
@@ -62,8 +72,9 @@ Commands::Commands(Context context, const Settings& settings)
     : context_(std::move(context)),
       initial_(settings),
       settings_(settings),
+      catalog_(context_.store),
       tables_(context_.store, settings_, context_.memory, context_.mayContinue),
-      selects_({context_.store, settings_, tables_, context_.mayContinue,
+      selects_({context_.store, catalog_, settings_, tables_, context_.mayContinue,
                 context_.memory.bytesMax / kLagShare})
 {
 }
@@ -159,7 +170,10 @@ Status Commands::set(const Tokens& words)
     if (words[first].is("transaction")) return setIsolation(isolationLevelIn(words));
     if (words[first].is("characteristics")) {
         const std::string wanted = isolationLevelIn(words);
-        return wanted.empty() ? Status{} : settings_.set("default_transaction_isolation", wanted);
+        if (wanted.empty()) return {};
+        if (afterTransaction_)
+            FS_TRY_STATUS(afterTransaction_->set("default_transaction_isolation", wanted));
+        return settings_.set("default_transaction_isolation", wanted);
     }
     if (words[0].is("reset") && words[1].is("all")) {
         settings_ = initial_;
@@ -175,7 +189,8 @@ Status Commands::set(const Tokens& words)
     const std::string name = isEncoding ? "client_encoding"
                              : isZone   ? "timezone"
                                         : lowerCase(joinedWords(words, first, sign));
-    std::string value = joinedWords(words, sign + 1);
+    std::string value =
+        name == "search_path" ? joinedNames(words, sign + 1) : joinedWords(words, sign + 1);
     if (words[0].is("reset") || isAnyOf(lastWord(words), {"default", "local"}))
         value = initial_.values().contains(name) ? initial_.values().at(name) : "";
     if (name == "transaction_isolation") return setIsolation(value);

@@ -77,6 +77,7 @@ private:
     const Settings initial_;
     Settings settings_;
     std::optional<Settings> afterTransaction_;  // once SET LOCAL has changed settings_
+    CatalogSource catalog_;
     TableReader tables_;
     Selects selects_;
     Transaction transaction_ = Transaction::kIdle;

@@ -38,15 +38,15 @@ struct KeyClause {
     sql::WantedKeys keys = {};
 };
 
-KeyClause keyClauseOf(const Tokens& query, const std::vector<sql::Output>& views)
+KeyClause keyClauseOf(const Tokens& query, const NameScope& scope)
 {
     const auto token = [&query](std::size_t i) -> const Token& { return tokenAt(query, i); };
     const auto isQuery = [](const Token& one) { return isAnyOf(one, {"select", "table"}); };
     if (!query[0].is("select") || std::ranges::count_if(query, isQuery) > 1) return {};
-    std::size_t i = findWord(query, 0, {"from"}) + 1;
-    if (token(i).text == "public" && token(i + 1).is(".")) i += 2;
-    const sql::Output* const view = tableNamed(views, token(i).text);
-    if (view == nullptr || view->primaryKey.empty()) return {};
+    const DottedName name = dottedNameAt(query, findWord(query, 0, {"from"}) + 1);
+    const Relation* const view = scope.relationNamed(name.parts);
+    if (view == nullptr || view->primaryKey.empty() || view->storedAs.empty()) return {};
+    std::size_t i = name.end - 1;
     if (!token(i + 1).is("where")) i += token(i + 1).is("as") ? 2U : 1U;
     const Token& alias = token(i++);
     const std::size_t first = i;
@@ -76,28 +76,33 @@ bool Selects::handles(const Tokens& statement)
                    {"select", "with", "values", "table", "(", "explain", "subscribe"});
 }
 
-Status Selects::refreshViews()
+Status Selects::refreshCatalog()
 {
-    FS_TRY(const ViewList views, context_.store.views(context_.mayContinue));
-    if (std::exchange(views_, views) == views) return {};
+    FS_TRY(SharedCatalog catalog, context_.catalog.current(context_.mayContinue));
+    FS_TRY(ViewList views, context_.store.views(context_.mayContinue));
+    if (catalog == catalog_ && views == views_) return {};
+    catalog_ = std::move(catalog);
+    views_ = std::move(views);
     plans_.clear();
     inferred_.clear();
     return {};
 }
 
-Result<sql::QueryScope> Selects::scopeFor(const Tokens& rewritten) const
+QueryContext Selects::queryContext() const
 {
-    if (rewritten.size() < 2)
-        return sql::planner::invalidAt(rewritten[0].at, "no query: add a SELECT");
-    FS_TRY(sql::QueryScope scope, scopeOf(rewritten, *views_, context_.settings));
-    scope.dialect = context_.store.dialect();
-    return scope;
+    return {*catalog_, *views_, context_.settings, context_.store.dialect()};
+}
+
+std::string Selects::settingsOfPlans() const
+{
+    return context_.settings.zoneName() + '\0' + context_.settings.values().at("search_path")
+           + '\0';
 }
 
 Status Selects::inferParameters(const Tokens& query, Parameters& parameters)
 {
-    FS_TRY_STATUS(refreshViews());
-    std::string text;
+    FS_TRY_STATUS(refreshCatalog());
+    std::string text = settingsOfPlans();
     for (const Parameter& parameter : parameters)
         text.append(std::to_string(parameter.oid)) += ';';
     for (const Token& token : query)
@@ -110,10 +115,10 @@ Status Selects::inferParameters(const Tokens& query, Parameters& parameters)
     for (sql::DataType& type : types)
         if (context_.store.dialect() == sql::SqlDialect::kDefault) type.modifier = 0;
     if (handles(query)) {
-        Tokens rewritten = rewriteForCatalog(query, *views_, context_.settings);
-        FS_TRY(const sql::QueryScope scope, scopeFor(rewritten));
+        FS_TRY(const PreparedQuery prepared, prepareQuery(query, queryContext()));
         // Some statements, such as INTERVAL $1, can be parsed only with their values.
-        if (auto found = sql::inferParameterTypes(std::move(rewritten), scope, types); found.ok())
+        if (auto found = sql::inferParameterTypes(prepared.tokens, prepared.scope, types);
+            found.ok())
             types = std::move(found).value();
     }
     for (std::size_t i = 0; i < parameters.size(); ++i)
@@ -128,8 +133,8 @@ Status Selects::inferParameters(const Tokens& query, Parameters& parameters)
 
 Result<Selects::Planned> Selects::plan(const Tokens& statement)
 {
-    KeyClause clause = keyClauseOf(statement, *views_);
-    std::string text = context_.settings.zoneName() + ';';
+    KeyClause clause = keyClauseOf(statement, nameScopeOf(*catalog_, context_.settings));
+    std::string text = settingsOfPlans();
     for (std::size_t i = 0; i < statement.size(); ++i)
         if (i < clause.first || i >= clause.end)
             text.append(statement[i].afterSpace ? " " : "").append(statement[i].sql);
@@ -139,48 +144,50 @@ Result<Selects::Planned> Selects::plan(const Tokens& statement)
     query[clause.end].afterSpace = true;
     query.erase(query.begin() + static_cast<std::ptrdiff_t>(clause.first),
                 query.begin() + static_cast<std::ptrdiff_t>(clause.end));
-    query = rewriteForCatalog(query, *views_, context_.settings);
-    FS_TRY(const sql::QueryScope scope, scopeFor(query));
-    FS_TRY(sql::BatchQuery compiled, sql::BatchQuery::compile(std::move(query), scope));
-    Planned planned{std::make_shared<sql::BatchQuery>(std::move(compiled)), std::move(clause.keys)};
+    FS_TRY(PreparedQuery prepared, prepareQuery(query, queryContext()));
+    const auto compiled = std::make_shared<Compiled>();
+    FS_TRY(compiled->query, sql::BatchQuery::compile(std::move(prepared.tokens), prepared.scope));
+    for (const sql::BatchQuery::Source& source : compiled->query.sources())
+        compiled->origins.push_back(prepared.origins[source.table.name]);
     if (plans_.size() == kCachedPlansMax) plans_.clear();
-    if (scope.declarations.empty() && text.size() <= kCachedQueryBytesMax)
-        plans_[text] = planned.query;
-    return planned;
+    if (prepared.scope.declarations.empty() && text.size() <= kCachedQueryBytesMax)
+        plans_[text] = compiled;
+    return Planned{compiled, std::move(clause.keys)};
 }
 
 Status Selects::open(const Tokens& statement, Cursor& cursor, bool withRows)
 {
     const MayWait& mayContinue = context_.mayContinue;
-    FS_TRY_STATUS(refreshViews());
+    FS_TRY_STATUS(refreshCatalog());
     if (statement[0].is("explain")) return explain(statementOf(statement, 1), cursor);
     if (statement[0].is("subscribe")) return subscribe(statement, cursor, withRows);
     FS_TRY(const Planned planned, plan(statement));
-    if (!withRows) return cursor.setRows(planned.query->columns(), {});
+    const auto& [query, origins] = *planned.compiled;
+    if (!withRows) return cursor.setRows(query.columns(), {});
     std::vector<sql::RowPages> tables;
-    for (const sql::BatchQuery::Source& source : planned.query->sources()) {
-        const sql::WantedKeys& keys = planned.keys ? planned.keys : source.keys;
-        FS_TRY(tables.emplace_back(),
-               context_.tables.read(source.table, tableNamed(*views_, source.table.name) != nullptr,
-                                    keys));
+    for (std::size_t i = 0; i < origins.size(); ++i) {
+        const sql::WantedKeys& keys = planned.keys ? planned.keys : query.sources()[i].keys;
+        FS_TRY(tables.emplace_back(), context_.tables.read(origins[i], *catalog_, keys));
     }
     const auto watch = [&](std::size_t bytes) -> Status {
         FS_TRY_STATUS(mayContinue());
         return cursor.reserve(bytes);
     };
-    FS_TRY(sql::RowPages rows, planned.query->run(std::move(tables), watch));
-    return cursor.setRows(planned.query->columns(), std::move(rows));
+    FS_TRY(sql::RowPages rows, query.run(std::move(tables), watch));
+    return cursor.setRows(query.columns(), std::move(rows));
 }
 
 Status Selects::explain(const Tokens& statement, Cursor& cursor)
 {
     FS_TRY(const Planned planned, plan(statement));
     TextRows lines;
-    for (const sql::BatchQuery::Source& source : planned.query->sources())
-        if (!source.table.name.empty())
-            lines.push_back({(planned.keys || source.keys ? "Key lookup in " : "Scan of ")
-                             + source.table.name});
-    for (const sql::Stage& stage : planned.query->plan().stages)
+    const auto& [query, origins] = *planned.compiled;
+    for (std::size_t i = 0; i < origins.size(); ++i)
+        if (!origins[i].name.empty())
+            lines.push_back(
+                {(planned.keys || query.sources()[i].keys ? "Key lookup in " : "Scan of ")
+                 + origins[i].name});
+    for (const sql::Stage& stage : query.plan().stages)
         if (!std::holds_alternative<sql::PassOperator>(stage.operation))
             lines.push_back({"Stage " + stage.name + ": " + stage.summary});
     const sql::Fields columns = {{"QUERY PLAN", {sql::TypeKind::kText}}};
@@ -189,13 +196,15 @@ Status Selects::explain(const Tokens& statement, Cursor& cursor)
 
 Status Selects::subscribe(const Tokens& statement, Cursor& cursor, bool withRows)
 {
-    const Tokens words = rewriteForCatalog(statement, *views_, context_.settings);
-    const std::size_t name = tokenAt(words, 1).is("to") ? 2 : 1;
-    const sql::Output* const view = tableNamed(*views_, tokenAt(words, name).text);
-    if (view == nullptr || words.size() != name + 2)
+    const std::size_t name = tokenAt(statement, 1).is("to") ? 2 : 1;
+    if (!tokenAt(statement, name).isName()
+        || dottedNameAt(statement, name).end + 1 != statement.size())
         return sql::planner::invalidAt(
-            tokenAt(words, name).at,
+            tokenAt(statement, name).at,
             "this is not the name of a materialized view: write SUBSCRIBE and a name from \\dv");
+    FS_TRY(const Relation* const relation,
+           relationAt(statement, name, nameScopeOf(*catalog_, context_.settings)));
+    FS_TRY(const sql::Output* const view, storedViewOf(*relation, queryContext()));
     FS_TRY(ViewChanges changes,
            withRows ? context_.store.subscribe(*view, context_.lagBytesMax, context_.mayContinue)
                     : ViewChanges());

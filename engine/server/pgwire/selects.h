@@ -2,6 +2,7 @@
 // Selects plans and runs the statements of one connection that read views: SELECT, EXPLAIN and
 // SUBSCRIBE. It caches their plans.
 #include "engine/query/adhoc/batch_query.h"
+#include "engine/server/pgwire/catalog_source.h"
 #include "engine/server/pgwire/cursor.h"
 #include "engine/server/pgwire/parameters.h"
 #include "engine/server/pgwire/table_reader.h"
@@ -12,6 +13,7 @@ class Selects {
 public:
     struct Context {
         ViewStore& store;
+        CatalogSource& catalog;
         const Settings& settings;
         TableReader& tables;
         MayWait mayContinue;  // fails after a cancellation or the timeout
@@ -27,20 +29,26 @@ public:
     Status open(const Tokens& statement, Cursor& cursor, bool withRows);
 
 private:
+    struct Compiled {
+        sql::BatchQuery query = {};
+        std::vector<TableOrigin> origins = {};  // of its sources
+    };
     struct Planned {
-        std::shared_ptr<const sql::BatchQuery> query = {};
+        std::shared_ptr<const Compiled> compiled = {};
         sql::WantedKeys keys = {};  // of the only source, if its filter is not in the plan
     };
 
-    Status refreshViews();
-    Result<sql::QueryScope> scopeFor(const Tokens& rewritten) const;
+    Status refreshCatalog();
+    QueryContext queryContext() const;
+    std::string settingsOfPlans() const;
     Result<Planned> plan(const Tokens& statement);
     Status explain(const Tokens& statement, Cursor& cursor);
     Status subscribe(const Tokens& statement, Cursor& cursor, bool withRows);
 
     Context context_;
+    SharedCatalog catalog_;
     ViewList views_;
-    std::map<std::string, std::shared_ptr<const sql::BatchQuery>> plans_;
+    std::map<std::string, std::shared_ptr<const Compiled>> plans_;
     std::map<std::string, Parameters> inferred_;  // by the declared types and the query
 };
 

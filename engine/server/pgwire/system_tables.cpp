@@ -2,8 +2,8 @@
 
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/server/pgwire/catalog.h"
 #include "engine/server/pgwire/values.h"
-#include "engine/server/pgwire/words.h"
 
 #include <sstream>
 
@@ -11,9 +11,6 @@ namespace foreshard::pg {
 namespace {
 
 using std::to_string;
-
-constexpr std::int64_t kFirstRelationOid = 16'384;
-constexpr std::size_t kStatusTables = 5;
 
 // A type in capitals applies to the names after it.
 sql::Output declareTable(const std::string& name, const char* columns)
@@ -32,50 +29,42 @@ sql::Output declareTable(const std::string& name, const char* columns)
 
 std::vector<sql::Output> declareSystemTables()
 {
-    std::vector<sql::Output> tables = {
-        declareTable("shards",
+    return {
+        declareTable("foreshard.shards",
                      "BIGINT partition shard stage node epoch TEXT state BIGINT records_applied "
                      "buffered_bytes checkpoint_interval_ms recovery_estimate_ms "
                      "DOUBLE records_per_second load predicted_load"),
-        declareTable("checkpoints",
+        declareTable("foreshard.checkpoints",
                      "BIGINT partition shard checkpoint TIMESTAMP taken_at TEXT kind state reason "
                      "BIGINT frame source_offset bytes keys"),
-        declareTable("forecasts", "BIGINT partition shard horizon_ms DOUBLE p10 p50 p90"),
+        declareTable("foreshard.forecasts", "BIGINT partition shard horizon_ms DOUBLE p10 p50 p90"),
         declareTable(
-            "findings",
+            "foreshard.findings",
             "TEXT code severity text advice TIMESTAMP since BIGINT stage line TEXT machine"),
-        declareTable("incidents",
+        declareTable("foreshard.incidents",
                      "BIGINT id TIMESTAMP began_at ended_at TEXT code severity text effect"),
-        declareTable("$relations", "BIGINT oid TEXT name BOOLEAN is_view"),
+        declareTable("$schemas", "BIGINT oid TEXT name"),
+        declareTable("$relations", "BIGINT oid schema TEXT schema_name name kind"),
         declareTable("$columns",
-                     "BIGINT relation TEXT table_name BOOLEAN is_view BIGINT number TEXT name "
+                     "BIGINT relation TEXT schema_name table_name BIGINT number TEXT name "
                      "BIGINT type bytes TEXT type_name sql_name BOOLEAN is_key"),
         declareTable("$types", "BIGINT oid array_oid TEXT name BIGINT bytes element"),
         declareTable("pg_settings", "TEXT name setting")};
-    for (std::size_t i = 0; i < kStatusTables; ++i)
-        tables.push_back({"foreshard." + tables[i].name, tables[i].columns});
-    return tables;
 }
 
-// In the order of their oids.
-std::vector<sql::Output> relationsOf(std::vector<sql::Output> views)
-{
-    views.insert(views.end(), systemTables().begin(), systemTables().begin() + kStatusTables);
-    return views;
-}
-
-TextRows describeRelations(const std::vector<sql::Output>& views, sql::SqlDialect dialect,
-                           bool byColumn)
+TextRows describeRelations(const Catalog& catalog, sql::SqlDialect dialect, bool byColumn)
 {
     TextRows rows;
-    std::int64_t index = 0;
-    for (const sql::Output& table : relationsOf(views)) {
-        const std::string isView = index < std::ssize(views) ? "true" : "false";
-        const std::string oid = to_string(kFirstRelationOid + index++);
-        if (!byColumn) rows.push_back({oid, table.name, isView});
+    for (const Relation& table : catalog.relations) {
+        if (table.schema == kCatalogSchema || table.schema == kInformationSchema) continue;
+        const std::string oid = to_string(table.oid);
+        const std::string& schema = catalog.schemaOf(table.schema)->name;
+        if (!byColumn)
+            rows.push_back({oid, to_string(table.schema), schema, table.name,
+                            std::string(1, static_cast<char>(table.kind))});
         for (std::size_t i = 0; byColumn && i < table.columns.size(); ++i) {
             const SentType type = wireTypeOf(table.columns[i].type, dialect);
-            rows.push_back({oid, table.name, isView, to_string(i + 1), table.columns[i].name,
+            rows.push_back({oid, schema, table.name, to_string(i + 1), table.columns[i].name,
                             to_string(type.oid), to_string(type.bytes),
                             std::string(type.isArray ? "_" : "") + type.element->name,
                             type.isArray ? "ARRAY" : type.element->sqlName,
@@ -145,8 +134,9 @@ const std::vector<sql::Output>& systemTables()
     return kTables;
 }
 
-Result<sql::RowPages> readSystemTable(const sql::Output& table, ViewStore& store,
-                                      const Settings& settings, const MayWait& mayWait)
+Result<sql::RowPages> readSystemTable(const sql::Output& table, const Catalog& catalog,
+                                      ViewStore& store, const Settings& settings,
+                                      const MayWait& mayWait)
 {
     TextRows rows;
     if (table.name == "pg_settings") {
@@ -159,9 +149,15 @@ Result<sql::RowPages> readSystemTable(const sql::Output& table, ViewStore& store
             rows.push_back(
                 {to_string(type.arrayOid), "0", '_' + std::string(type.name), "-1", oid});
         }
+    } else if (table.name == "$schemas") {
+        for (const Catalog* const part : {&catalog, &systemCatalog()})
+            for (const Schema& schema : part->schemas)
+                if (schema.oid != kInformationSchema)
+                    rows.push_back({to_string(schema.oid), schema.name});
     } else if (table.name.starts_with('$')) {
-        FS_TRY(const ViewList views, store.views(mayWait));
-        rows = describeRelations(*views, store.dialect(), table.name == "$columns");
+        for (const Catalog* const part : {&catalog, &systemCatalog()})
+            std::ranges::move(describeRelations(*part, store.dialect(), table.name == "$columns"),
+                              std::back_inserter(rows));
     } else if (table.name.ends_with("findings") || table.name.ends_with("incidents")) {
         FS_TRY(rows, diagnosisRows(table.name.ends_with("incidents"), store, mayWait));
     } else if (!table.name.empty()) {
@@ -170,14 +166,6 @@ Result<sql::RowPages> readSystemTable(const sql::Output& table, ViewStore& store
             addStatusRows(table.name, to_string(i), partitions[i], rows);
     }
     return pagesOfTexts(table.columns, rows);
-}
-
-std::int64_t relationOid(const std::vector<sql::Output>& views, std::string name)
-{
-    std::erase(name, '"');
-    const std::vector<sql::Output> all = relationsOf(views);
-    const sql::Output* const found = tableNamed(all, name.substr(name.rfind('.') + 1));
-    return found == nullptr ? 0 : kFirstRelationOid + (found - all.data());
 }
 
 sql::RowPages pagesOfTexts(const sql::Fields& columns, const TextRows& rows)

@@ -4,28 +4,29 @@
 
 namespace foreshard::pg {
 
-Result<sql::RowPages> TableReader::read(const sql::Output& table, bool isView,
+Result<sql::RowPages> TableReader::read(const TableOrigin& table, const Catalog& catalog,
                                         const sql::WantedKeys& keys)
 {
     hasRead_ = true;
     // As in PostgreSQL, the settings belong to no snapshot.
-    if (!settings_.readsRepeatably() || (!isView && table.name == "pg_settings"))
-        return isView ? store_.read(table, keys, mayWait_)
-                      : readSystemTable(table, store_, settings_, mayWait_);
-    if (!snapshots_.contains(table.name)) {
+    if (!settings_.readsRepeatably() || (!table.isView && table.name == "pg_settings"))
+        return table.isView ? store_.read(table.stored, keys, mayWait_)
+                            : readSystemTable(table.stored, catalog, store_, settings_, mayWait_);
+    const std::pair name(table.isView, table.stored.name);
+    if (!snapshots_.contains(name)) {
         auto held = std::make_unique<Held>(memory_);
-        FS_TRY(held->rows, snapshotOf(table, isView));
+        FS_TRY(held->rows, snapshotOf(table, catalog));
         FS_TRY_STATUS(held->reservation.reserve(sizeOf(held->rows({})))
                           .during("keep " + table.name + " for REPEATABLE READ"));
-        snapshots_[table.name] = std::move(held);
+        snapshots_[name] = std::move(held);
     }
-    return snapshots_.at(table.name)->rows(keys);
+    return snapshots_.at(name)->rows(keys);
 }
 
-Result<ViewSnapshot> TableReader::snapshotOf(const sql::Output& table, bool isView)
+Result<ViewSnapshot> TableReader::snapshotOf(const TableOrigin& table, const Catalog& catalog)
 {
-    if (isView) return store_.snapshot(table, mayWait_);
-    FS_TRY(sql::RowPages rows, readSystemTable(table, store_, settings_, mayWait_));
+    if (table.isView) return store_.snapshot(table.stored, mayWait_);
+    FS_TRY(sql::RowPages rows, readSystemTable(table.stored, catalog, store_, settings_, mayWait_));
     return ViewSnapshot([rows = std::move(rows)](const sql::WantedKeys&) { return rows; });
 }
 

@@ -2,7 +2,7 @@
 // TableReader gives a connection the rows of views and system tables: the newest ones, or in a
 // REPEATABLE READ transaction those that it has read first.
 #include "engine/server/pgwire/cursor.h"
-#include "engine/server/pgwire/settings.h"
+#include "engine/server/pgwire/prepare_query.h"
 
 namespace foreshard::pg {
 
@@ -15,7 +15,8 @@ public:
     }
 
     // kNoSpace: a snapshot exceeds the memory of queries.
-    Result<sql::RowPages> read(const sql::Output& table, bool isView, const sql::WantedKeys& keys);
+    Result<sql::RowPages> read(const TableOrigin& table, const Catalog& catalog,
+                               const sql::WantedKeys& keys);
     // In this transaction.
     bool hasRead() const { return hasRead_; }
     void endTransaction();
@@ -28,13 +29,13 @@ private:
         Cursor reservation;
     };
 
-    Result<ViewSnapshot> snapshotOf(const sql::Output& table, bool isView);
+    Result<ViewSnapshot> snapshotOf(const TableOrigin& table, const Catalog& catalog);
 
     ViewStore& store_;
     const Settings& settings_;
     QueryMemory& memory_;
     MayWait mayWait_;
-    std::map<std::string, std::unique_ptr<Held>> snapshots_;
+    std::map<std::pair<bool, std::string>, std::unique_ptr<Held>> snapshots_;
     bool hasRead_ = false;
 };
 

@@ -51,12 +51,4 @@ inline Tokens statementOf(const Tokens& tokens, std::size_t first, std::size_t e
     return part;
 }
 
-// Null if there is none.
-inline const sql::Output* tableNamed(const std::vector<sql::Output>& tables, std::string_view name)
-{
-    for (const sql::Output& table : tables)
-        if (sameName(table.name, name)) return &table;
-    return nullptr;
-}
-
 }  // namespace foreshard::pg

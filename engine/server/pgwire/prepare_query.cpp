@@ -1,0 +1,119 @@
+#include "engine/server/pgwire/prepare_query.h"
+
+#include "engine/server/pgwire/catalog.h"
+#include "engine/server/pgwire/resolve_names.h"
+#include "engine/server/pgwire/system_tables.h"
+
+#include <set>
+
+namespace foreshard::pg {
+namespace {
+
+constexpr std::size_t kNestedViewsMax = 100;
+
+Result<Tokens> onlyStatementOf(const std::string& text, TextPosition at)
+{
+    std::vector<Tokens> statements;
+    FS_TRY_STATUS(splitStatements(text, statements));
+    if (statements.size() != 1) return Error{Errc::kInvalid, "it is not one query"};
+    for (Token& token : statements[0])
+        token.at = at;
+    return std::move(statements[0]);
+}
+
+class QueryPreparer {
+public:
+    QueryPreparer(const QueryContext& context, TextPosition at) : context_(context), at_(at) {}
+
+    Result<PreparedQuery> prepare(const Tokens& query)
+    {
+        FS_TRY(out_.tokens, resolve(query, nameScopeOf(context_.catalog, context_.settings), 0));
+        out_.scope.timeZone = context_.settings.zoneName();
+        out_.scope.dialect = context_.dialect;
+        const std::size_t stored = out_.scope.tables.size();
+        FS_TRY_STATUS(declareCatalog(out_.tokens, context_.settings, out_.scope));
+        for (const sql::Output& table : std::span(out_.scope.tables).subspan(stored))
+            out_.origins[table.name] = {table, false, table.name.substr(table.name.find('.') + 1)};
+        return std::move(out_);
+    }
+
+private:
+    Result<Tokens> resolve(const Tokens& query, const NameScope& scope, std::size_t depth)
+    {
+        FS_TRY(const ResolvedQuery resolved, resolveNames(query, scope));
+        for (const Relation* const relation : resolved.relations) {
+            if (relation->oid < kFirstUserOid || !added_.insert(relation->oid).second) continue;
+            const bool isPlain =
+                relation->kind == RelationKind::kView && relation->storedAs.empty();
+            FS_TRY_STATUS(isPlain ? addPlainView(*relation, depth) : addStored(*relation));
+        }
+        return rewriteForCatalog(resolved.tokens, scope);
+    }
+
+    Status addStored(const Relation& relation)
+    {
+        FS_TRY(const sql::Output* const stored, storedViewOf(relation, context_));
+        sql::Output& table = out_.scope.tables.emplace_back(*stored);
+        table.name = flatName(relation);
+        for (std::size_t i = 0; i < std::min(table.columns.size(), relation.columns.size()); ++i)
+            table.columns[i].name = relation.columns[i].name;
+        out_.origins[table.name] = {*stored, true, relation.name};
+        return {};
+    }
+
+    Status addPlainView(const Relation& view, std::size_t depth)
+    {
+        if (depth == kNestedViewsMax)
+            return sql::planner::tooLargeAt(at_, "the query", kNestedViewsMax, "levels of views");
+        NameScope scope = nameScopeOf(context_.catalog, context_.settings);
+        scope.searchPath = {scope.schemaOf(view).name, "public"};
+        scope.database.clear();
+        const std::string task = "read the definition of " + view.name;
+        FS_TRY(const Tokens definition, onlyStatementOf(view.definition, at_).during(task));
+        FS_TRY(Tokens query, resolve(definition, scope, depth + 1).during(task));
+        std::vector<std::string> columns;
+        columns.reserve(view.columns.size());
+        for (const sql::Field& column : view.columns)
+            columns.push_back(inQuotes(column.name, '"'));
+        const std::string list = columns.empty() ? "" : '(' + sql::planner::listText(columns) + ')';
+        FS_TRY(const Tokens head,
+               onlyStatementOf("CREATE VIEW " + flatName(view) + list + " AS", at_));
+        query[0].afterSpace = true;
+        query.insert(query.begin(), head.begin(), head.end() - 1);
+        out_.scope.declarations.push_back(std::move(query));
+        return {};
+    }
+
+    const QueryContext& context_;
+    TextPosition at_;
+    std::set<Oid> added_;
+    PreparedQuery out_;
+};
+
+}  // namespace
+
+NameScope nameScopeOf(const Catalog& catalog, const Settings& settings)
+{
+    const Settings::Values& values = settings.values();
+    return {catalog, searchPathOf(values.at("search_path"), values.at("session_authorization")),
+            values.at("database"), &systemCatalog()};
+}
+
+Result<const sql::Output*> storedViewOf(const Relation& relation, const QueryContext& context)
+{
+    if (relation.storedAs.empty() || relation.oid < kFirstUserOid)
+        return Error{Errc::kUnsupported, "the rows of " + relation.name + " are not stored"}
+            .withAdvice("read a materialized view that selects from it");
+    const auto stored = std::ranges::find(context.views, relation.storedAs, &sql::Output::name);
+    if (stored != context.views.end()) return &*stored;
+    return Error{Errc::kUnavailable, relation.name + " cannot be read yet: its job is starting"}
+        .withAdvice("repeat the statement");
+}
+
+Result<PreparedQuery> prepareQuery(const Tokens& query, const QueryContext& context)
+{
+    if (query.size() < 2) return sql::planner::invalidAt(query[0].at, "no query: add a SELECT");
+    return QueryPreparer(context, query[0].at).prepare(query);
+}
+
+}  // namespace foreshard::pg

@@ -1,0 +1,1 @@
+fs_add_test(tst_pg_names SOURCES tst_pg_names.cpp DEPENDS fs_server_pgwire)
