@@ -3,6 +3,8 @@
 #include "engine/server/pgwire/relations.h"
 #include "engine/server/pgwire/words.h"
 
+#include <span>
+
 namespace foreshard::pg {
 
 // The server's own schemas: pg_catalog, foreshard and information_schema.
