@@ -55,6 +55,25 @@ class LargeBlocks(ProgramTest):
     def megabytes(self, folder):
         return sum(path.stat().st_size for path in (self.folder / folder).rglob("*.seg")) / 1e6
 
+    def test_aggregates_that_differ_by_filter_share_their_grouping(self):
+        self.feed(30_000)
+        filters = ["v > 50", "v < 10", "k = 'a'", "v > 100", "v > 0", "id % 2 = 0"]
+        queries = [f"SELECT {key}, {FIGURES} FROM t WHERE {where} GROUP BY 1"
+                   for key in ("k", "id / 2") for where in filters]
+        # The filters of the first two guard the division. The third one's rows cause value errors.
+        queries += [f"SELECT 100 / v, count(*) FROM t WHERE v > {v} GROUP BY 1" for v in (0, 5)]
+        queries += [f"SELECT 200 / v, count(*) FROM t WHERE v >= {v} GROUP BY 1" for v in (0, 5)]
+        job = "--query", TABLE.format("") + "".join(
+            f"CREATE MATERIALIZED VIEW v{i} AS {query};" for i, query in enumerate(queries))
+        self.crash_at("frame.apply.after:3", *job)
+        stages = json.loads(self.finish(*job).stdout)["stages"]
+        for i, query in enumerate(queries):
+            self.assert_rows(self.view(f"v{i}"), query)
+        [(zeros,)] = self.oracle.execute("SELECT count(*) FROM t WHERE v = 0")
+        self.assertEqual([stage["value_errors"] for stage in stages], [0] * 14 + [zeros, 0])
+        [(large,)] = self.oracle.execute("SELECT count(*) FROM t WHERE v > 50")
+        self.assertEqual(stages[0]["rows_in"], large)
+
     def test_workers_pre_aggregate_without_changing_results_counts_or_trails(self):
         self.feed(30_000)
         job = "--query", TIMED + f"""

@@ -12,6 +12,7 @@
 #include "engine/query/pipeline/function_stage.h"
 #include "engine/query/pipeline/operators/fan_out.h"
 #include "engine/query/pipeline/operators/partial_groups.h"
+#include "engine/query/pipeline/operators/sibling_groups.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/plan_layout.h"
@@ -199,6 +200,8 @@ Result<StageCutter> StageCutter::make(std::shared_ptr<const sql::Plan> plan,
     }
     for (const auto& [from, input] : lastReaders)
         input->lastReader = true;
+    FS_TRY(auto siblings, sql::SiblingGroups::find(*plan));
+    cutter.siblings_ = std::make_shared<std::vector<sql::SiblingGroups>>(std::move(siblings));
     cutter.tables_ = tablesOfStages(*plan);
     cutter.plan_ = std::move(plan);
     return cutter;
@@ -276,8 +279,11 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
     out.sharder = routing.sharder;
     out.arrivalMs = routing.arrivalMs;
     out.steps.resize(stages);
+    const std::vector<bool> isFed = feedSiblings(rows, records, routing, out);
     for (std::uint32_t index = 0; index < stages; ++index) {
         const sql::Stage& stage = plan_->stages[index];
+        out.valueErrors.emplace_back();
+        if (isFed[index]) continue;
         InputPortions portions(stage, fromSource);
         std::uint64_t offered = 0;
         for (std::size_t i = 0; i < stage.inputs.size(); ++i) {
@@ -294,7 +300,6 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
                                                  : from);
             }
         }
-        out.valueErrors.emplace_back();
         std::uint64_t kept = 0;
         while (portions.hasMore()) {
             const TimedWork timed(WorkKind::kOperators, index + 1);
@@ -308,6 +313,30 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
             errors = {errors.count + totals.errors.count, totals.errors.first};
     }
     return {};
+}
+
+std::vector<bool> StageCutter::feedSiblings(const std::vector<sql::RowBatch>& rows,
+                                            const RecordColumns* records, const Routing& routing,
+                                            CutBlock& out) const
+{
+    std::vector<bool> isFed(plan_->stages.size());
+    for (const sql::SiblingGroups& siblings : *siblings_) {
+        if (siblings.input().fromSource != (records != nullptr)) continue;
+        const sql::RowBatch& from = rows[siblings.input().from];
+        const TimedWork timed(WorkKind::kShuffle);
+        siblings.prepare(from, [&](sql::SiblingGroups::Input ready) {
+            const auto index = static_cast<std::uint32_t>(ready.stage);
+            const sql::StageInput& input = plan_->stages[index].inputs.front();
+            isFed[index] = true;
+            out.steps[index].add({from.size(), 0, from.size() - ready.kept});
+            if (ready.kept == 0) return;
+            std::vector<sql::RowBatch> batches;
+            routeInput(batches.emplace_back(std::move(ready.rows)), *plan_, index, input);
+            nameSomeKeys(batches.front(), input.key, *routing.sharder, out.keys);
+            addStageFrames({index + 1, sql::kStageFrameRowsMax}, batches, records, routing, out);
+        });
+    }
+    return isFed;
 }
 
 std::uint64_t StageCutter::cutPortion(std::uint32_t index, std::vector<sql::RowBatch> batches,

@@ -8,6 +8,10 @@
 #include "engine/query/pipeline/steps/source_rows.h"
 #include "engine/query/pipeline/steps/step_chain.h"
 
+namespace foreshard::sql {
+class SiblingGroups;
+}
+
 namespace foreshard {
 
 // For each stage, the source tables that feed it, directly or through other stages.
@@ -51,7 +55,13 @@ private:
                              const RecordColumns* records, std::span<const std::int64_t> limitsMs,
                              const Routing& routing, CutBlock& out) const;
 
+    // Cuts the frames of aggregates that share their grouping, and returns those stages.
+    std::vector<bool> feedSiblings(const std::vector<sql::RowBatch>& rows,
+                                   const RecordColumns* records, const Routing& routing,
+                                   CutBlock& out) const;
+
     std::shared_ptr<const sql::Plan> plan_;
+    std::shared_ptr<const std::vector<sql::SiblingGroups>> siblings_;
     sql::SourceRows sourceRows_;
     std::vector<std::vector<Input>> inputs_;  // by stage
     std::vector<SourceSet> tables_;           // see tablesOfStages()

@@ -2,7 +2,6 @@
 
 #include "engine/common/wire/varint.h"
 #include "engine/query/pipeline/operators/call_columns.h"
-#include "engine/query/pipeline/operators/row_groups.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
 
 #include <algorithm>
@@ -10,6 +9,9 @@
 
 namespace foreshard::sql {
 namespace {
+
+// Partial rows that replace fewer rows each cost more than they save.
+constexpr std::size_t kReductionMin = 4;
 
 // Visits those of the first `count` rows that have a time.
 template <class Visit>
@@ -46,43 +48,34 @@ RowGroups subgroupsOf(const GroupOperator& group, const StageInput& input, const
     return groups;
 }
 
-class Subgroups {
-public:
-    Subgroups(const GroupOperator& group, const StageInput& input, const RowBatch& rows)
-        : groups_(subgroupsOf(group, input, rows, rows.size()))
-    {
+std::vector<std::int64_t> countsOf(const RowBatch& input, GroupedRows of, bool merges)
+{
+    std::vector<std::int64_t> counts(of.groups.size());
+    const RowList groupOf = of.groups.groupOfRow();
+    for (const std::uint32_t row : of.rows)
+        counts[groupOf[row]] += merges ? rowsOfPartial(input, row) : 1;
+    return counts;
+}
+
+// The stored accumulators of each group.
+std::vector<BytesView> accumulate(const Accumulators& empty, const RowBatch& input, GroupedRows of,
+                                  bool merges, ValueContext& values)
+{
+    CallColumns calls(empty, of.groups.size(), false);
+    std::vector<std::uint32_t> accepted;
+    if (merges) calls.merge(input.columns.back().texts, of.groups.groupOfRow());
+    for (std::size_t call = 0; call < calls.size() && !merges; ++call)
+        calls[call].add(input, acceptedRows(empty[call], input, of.rows, accepted),
+                        of.groups.groupOfRow());
+    std::vector<char*> places;
+    std::vector<BytesView> stored;
+    for (const std::size_t size : calls.measure()) {
+        places.push_back(values.texts.allocate(size));
+        stored.push_back(size == 0 ? kZeroLengthText : BytesView(places.back(), size));
     }
-
-    const RowGroups& groups() const { return groups_; }
-    const std::vector<std::int64_t>& counts() const { return counts_; }
-
-    // Returns the stored accumulators of each group.
-    std::vector<BytesView> accumulate(const Accumulators& empty, const RowBatch& input,
-                                      RowList rows, bool merges, ValueContext& values)
-    {
-        counts_.assign(groups_.size(), 0);
-        for (const std::uint32_t row : rows)
-            counts_[groups_.groupOfRow()[row]] += merges ? rowsOfPartial(input, row) : 1;
-        CallColumns calls(empty, groups_.size(), false);
-        std::vector<std::uint32_t> accepted;
-        if (merges) calls.merge(input.columns.back().texts, groups_.groupOfRow());
-        for (std::size_t call = 0; call < calls.size() && !merges; ++call)
-            calls[call].add(input, acceptedRows(empty[call], input, rows, accepted),
-                            groups_.groupOfRow());
-        std::vector<char*> places;
-        std::vector<BytesView> stored;
-        for (const std::size_t size : calls.measure()) {
-            places.push_back(values.texts.allocate(size));
-            stored.push_back(size == 0 ? kZeroLengthText : BytesView(places.back(), size));
-        }
-        calls.write(std::move(places));
-        return stored;
-    }
-
-private:
-    RowGroups groups_;
-    std::vector<std::int64_t> counts_;
-};
+    calls.write(std::move(places));
+    return stored;
+}
 
 // Whether a row is late depends on the stream time at its record, which a partial row lacks.
 bool hasLateRows(const GroupOperator& group, const StageInput& input, const RowBatch& rows)
@@ -108,7 +101,9 @@ std::size_t estimateGroups(const RowGroups& sample, std::size_t rows)
 }
 
 // As differences between neighbours.
-TextColumn originsByGroup(const RowGroups& groups, const RowBatch& rows, ValueContext& values)
+TextColumn originsByGroup(const RowBatch& rows, GroupedRows of,
+                          const std::vector<std::int64_t>& counts,
+                          std::vector<std::uint32_t>& lastRows, ValueContext& values)
 {
     struct List {
         char* end = nullptr;
@@ -118,20 +113,59 @@ TextColumn originsByGroup(const RowGroups& groups, const RowBatch& rows, ValueCo
     constexpr std::size_t kVarintBytesMax = 10;
     const auto [least, most] = std::ranges::minmax(rows.origins);
     const auto each = static_cast<std::size_t>(std::bit_width(most - least) / 7 + 1);
-    std::vector<List> lists;
-    TextColumn texts;
-    for (const std::uint32_t count : groups.countRows()) {
-        lists.push_back({values.texts.allocate(2 * kVarintBytesMax + count * each)});
-        texts.push_back({lists.back().end, lists.back().end});
+    char* next = values.texts.allocate(kVarintBytesMax * counts.size() + each * of.rows.size());
+    std::vector<List> lists(counts.size());
+    TextColumn texts(counts.size());
+    for (std::size_t group = 0; group < lists.size(); ++group) {
+        texts[group] = {next, next};
+        lists[group].end = next;
+        next += kVarintBytesMax + each * static_cast<std::size_t>(counts[group]);
     }
-    for (std::size_t row = 0; row < rows.size(); ++row) {
-        List& list = lists[groups.groupOfRow()[row]];
-        const std::uint64_t origin = rows.origins[row];
+    const RowList groupOf = of.groups.groupOfRow();
+    const std::uint64_t* const origins = rows.origins.data();
+    lastRows.resize(counts.size());
+    for (const std::uint32_t row : of.rows) {
+        const std::uint32_t group = groupOf[row];
+        const std::uint64_t origin = origins[row];
+        List& list = lists[group];
+        lastRows[group] = row;
         list.end = writeVarint(list.end, foldSign(origin - std::exchange(list.previous, origin)));
     }
     for (std::size_t group = 0; group < lists.size(); ++group)
         texts[group] = {texts[group].data(), lists[group].end};
     return texts;
+}
+
+RowBatch makePartialRows(const GroupOperator& group, const StageInput& input, const RowBatch& rows,
+                         GroupedRows of, ValueContext& values)
+{
+    const std::vector<std::int64_t> counts = countsOf(rows, of, false);
+    std::vector<std::uint32_t> lastRows;
+    TextColumn origins = originsByGroup(rows, of, counts, lastRows, values);
+    const std::vector<BytesView> stored =
+        accumulate(Accumulators(group.calls, input.columns), rows, of, false, values);
+    Column sizes{{TypeKind::kBigint}};
+    Column calls{{TypeKind::kText}};
+    for (std::size_t from = 0; from < counts.size(); ++from) {
+        if (counts[from] == 0) continue;
+        lastRows[sizes.cells.size()] = lastRows[from];
+        origins[sizes.cells.size()] = origins[from];
+        sizes.cells.push_back(counts[from]);
+        calls.texts.push_back(stored[from]);
+    }
+    lastRows.resize(sizes.cells.size());
+    origins.resize(sizes.cells.size());
+    RowBatch partials = rows.select(lastRows);
+    partials.watermarks.clear();
+    for (std::size_t i = 0; i < partials.columns.size(); ++i) {
+        if (i == input.timeColumn || std::ranges::count(input.key, i) > 0) continue;
+        std::ranges::fill(partials.columns[i].cells, kNullCell);
+        std::ranges::fill(partials.columns[i].texts, kNullText);
+    }
+    partials.columns.push_back({{TypeKind::kText}, {}, std::move(origins)});
+    partials.columns.push_back(std::move(sizes));
+    partials.columns.push_back(std::move(calls));
+    return partials;
 }
 
 // Has no state: it combines the rows of one frame.
@@ -147,19 +181,20 @@ public:
         FS_CHECK(sides.size() == 1);
         RowBatch& input = sides.front();
         const bool merges = isPreaggregated(input, input_);
-        Subgroups subgroups(group_, input_, input);
+        const RowGroups groups = subgroupsOf(group_, input_, input, input.size());
         std::vector<std::uint32_t> rows = allRows(input.size());
         if (group_.keepsEmpty && !merges)
             std::erase_if(rows, [&seeds = input.columns[input_.columns.size() - 1]](auto row) {
                 return seeds.isNullAt(row);
             });
-        const auto stored = subgroups.accumulate(empty_, input, rows, merges, work.values);
+        const auto counts = countsOf(input, {groups, rows}, merges);
+        const auto stored = accumulate(empty_, input, {groups, rows}, merges, work.values);
         // Insertions come first, so that no count falls below zero.
         for (const bool retractions : {false, true}) {
             for (std::size_t group = 0; group < stored.size(); ++group) {
-                const std::uint32_t last = subgroups.groups().lastRows()[group];
+                const std::uint32_t last = groups.lastRows()[group];
                 if ((input.retracts[last] != 0) == retractions)
-                    emit(input, last, subgroups.counts()[group], stored[group], work.out);
+                    emit(input, last, counts[group], stored[group], work.out);
             }
         }
     }
@@ -218,28 +253,22 @@ void preaggregate(const Stage& stage, const StageInput& input, RowBatch& rows, V
 {
     constexpr std::size_t kSampleRows = 2048;
     constexpr std::size_t kEstimatedReductionMin = 3;  // the estimate tends to be high
-    constexpr std::size_t kReductionMin = 4;
     if (rows.size() < 2 * kSampleRows || input.isSeed || !takesPreaggregatedRows(stage)) return;
     const auto& group = std::get<GroupOperator>(stage.operation);
     const auto estimate = estimateGroups(subgroupsOf(group, input, rows, kSampleRows), rows.size());
     if (estimate * kEstimatedReductionMin > rows.size()) return;
     if (hasLateRows(group, input, rows)) return;
-    Subgroups subgroups(group, input, rows);
-    if (subgroups.groups().size() * kReductionMin > rows.size()) return;
-    const std::vector<BytesView> stored = subgroups.accumulate(
-        Accumulators(group.calls, input.columns), rows, allRows(rows.size()), false, values);
-    RowBatch partials = rows.select(subgroups.groups().lastRows());
-    partials.watermarks.clear();
-    for (std::size_t i = 0; i < partials.columns.size(); ++i) {
-        if (i == input.timeColumn || std::ranges::count(input.key, i) > 0) continue;
-        std::ranges::fill(partials.columns[i].cells, kNullCell);
-        std::ranges::fill(partials.columns[i].texts, kNullText);
-    }
-    partials.columns.push_back(
-        {{TypeKind::kText}, {}, originsByGroup(subgroups.groups(), rows, values)});
-    partials.columns.push_back({{TypeKind::kBigint}, subgroups.counts()});
-    partials.columns.push_back({{TypeKind::kText}, {}, {stored.begin(), stored.end()}});
-    rows = std::move(partials);
+    const RowGroups groups = subgroupsOf(group, input, rows, rows.size());
+    if (groups.size() * kReductionMin > rows.size()) return;
+    rows = makePartialRows(group, input, rows, {groups, allRows(rows.size())}, values);
+}
+
+std::optional<RowBatch> partialRowsOf(const Stage& stage, const RowBatch& rows, GroupedRows of,
+                                      ValueContext& values)
+{
+    if (of.rows.empty() || of.groups.size() * kReductionMin > of.rows.size()) return std::nullopt;
+    return makePartialRows(std::get<GroupOperator>(stage.operation), stage.inputs.front(), rows, of,
+                           values);
 }
 
 std::uint64_t representedRows(const Stage& stage, const StageInput& input, const RowBatch& rows)

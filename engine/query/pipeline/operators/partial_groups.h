@@ -4,6 +4,7 @@
 // aggregate has a window. A worker's partial row begins with the input's columns, of which only
 // the key and the time are set, and the origins of its rows.
 #include "engine/query/pipeline/operators/operator_kinds.h"
+#include "engine/query/pipeline/operators/row_groups.h"
 #include "engine/query/pipeline/stage_frame.h"
 
 namespace foreshard::sql {
@@ -19,6 +20,15 @@ MadeOperator makePartialGroups(const Stage& stage, const GroupOperator& operatio
 // changes no result. Their texts live in `values`.
 void preaggregate(const Stage& stage, const StageInput& input, RowBatch& rows,
                   ValueContext& values);
+// Some rows of a batch, and the groups of all its rows.
+struct GroupedRows {
+    const RowGroups& groups;
+    RowList rows;
+};
+// The same for rows that are already grouped by the key of the stage's only input, which has no
+// time. Nothing if too many partial rows would remain.
+std::optional<RowBatch> partialRowsOf(const Stage& stage, const RowBatch& rows, GroupedRows of,
+                                      ValueContext& values);
 inline bool isPreaggregated(const RowBatch& rows, const StageInput& input)
 {
     return rows.columns.size() == input.columns.size() + kPreaggregateTypes.size();

@@ -18,6 +18,16 @@ std::int64_t holdsFor(unsigned outcomes, T a, T b)
     return outcomes >> (static_cast<unsigned>(a >= b) + static_cast<unsigned>(a > b)) & 1U;
 }
 
+// Nothing unless the operand is a constant that this scale can hold.
+std::optional<std::int64_t> constantAtScale(const Operand& operand, std::uint8_t scale)
+{
+    std::int64_t scaled = 0;
+    const bool fits = operand.isConstant() && operand.type.scale < scale
+                      && !__builtin_mul_overflow(operand.cell(0),
+                                                 exact::tenTo(scale - operand.type.scale), &scaled);
+    return fits ? std::optional(scaled) : std::nullopt;
+}
+
 void compareColumns(KernelCall& c, unsigned outcomes)
 {
     const DataType left = c.in[0].type;
@@ -32,6 +42,8 @@ void compareColumns(KernelCall& c, unsigned outcomes)
             [=](auto a, auto b) { return holdsFor(outcomes, doubleOfCell(a), doubleOfCell(b)); });
     } else if (left.scale == right.scale) {
         c.forEachPair([=](auto a, auto b) { return holdsFor(outcomes, a, b); });
+    } else if (const std::optional<std::int64_t> limit = constantAtScale(c.in[1], left.scale)) {
+        c.forEachPair([=, b = *limit](auto a, auto /*b*/) { return holdsFor(outcomes, a, b); });
     } else {
         const std::int64_t leftUnit = exact::tenTo(left.scale);
         const std::int64_t rightUnit = exact::tenTo(right.scale);
