@@ -16,5 +16,6 @@ fs_add_module(engine_sql
         foreign_calls.cpp foreign_comparisons.cpp place_functions.cpp
         flat_rows.cpp join_costs.cpp join_tree.cpp optimize.cpp row_estimates.cpp share_joins.cpp
         share_subplans.cpp join_small_tables.cpp
+        listed_row_calls.cpp row_functions.cpp row_values.cpp
     DEPENDS fs_engine_pipeline_operators
     PRIVATE_DEPENDS fs_engine_format nlohmann_json::nlohmann_json ${PG_QUERY_LIBRARY})

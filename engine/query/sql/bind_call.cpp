@@ -46,6 +46,8 @@ Result<Scalar> objectOfTextArrays(const std::string& name, Scalars arrays)
 
 Result<Scalar> callInDialect(const Catalog& catalog, const std::string& name, Scalars arguments)
 {
+    if ((name == "row_to_json" || name == "array_to_json") && arguments.size() == 1)
+        return callInDialect(catalog, "to_json", std::move(arguments));
     if (name == "concat" || name == "concat_ws") FS_TRY_STATUS(shortenBooleans(arguments));
     if (name == "json_object" && (arguments.empty() || !isArrayArgument(arguments[0])))
         return callInDialect(catalog, "json_build_object", std::move(arguments));

@@ -12,6 +12,8 @@
 #include "engine/query/sql/follow_clock.h"
 #include "engine/query/sql/job_zone.h"
 #include "engine/query/sql/parameter_types.h"
+#include "engine/query/sql/row_functions.h"
+#include "engine/query/sql/row_values.h"
 
 #include <algorithm>
 
@@ -38,6 +40,13 @@ bool hasSameParts(const Syntax& one, const Syntax& other)
     });
 }
 
+bool isWrittenInterval(const Syntax& node)
+{
+    return node.type == "TypeCast" && node["arg"].has("sval") && !node["typeName"].has("typmods")
+           && !node["typeName"].has("arrayBounds")
+           && sameName(node["typeName"]["names"].items.back().text, "interval");
+}
+
 Error expressionTooLarge(TextPosition at)
 {
     return tooLargeAt(at, "the expression", kExpressionTermsMax, "terms");
@@ -49,6 +58,8 @@ std::vector<std::string> allFunctionNames()
 {
     std::vector<std::string> names = functionNames();
     for (std::string& name : aggregateNames())
+        names.push_back(std::move(name));
+    for (std::string& name : rowFunctionNames())
         names.push_back(std::move(name));
     names.insert(names.end(), {"lead", "proctime", "now", "current_watermark"});
     return names;
@@ -63,7 +74,7 @@ Error unknownFunction(TextPosition at, const std::string& name)
     if (stem == "tumble" || stem == "hop" || stem == "session")
         advice = "write GROUP BY " + stem + "(column, INTERVAL ...), and select " + stem
                  + "_start() or " + stem + "_end() with the same arguments";
-    if (name == "unnest") advice = "write FROM table, UNNEST(column) AS name";
+
     return refusedAt(at, "the function '" + name + "'", advice);
 }
 
@@ -179,7 +190,11 @@ Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
     }
     if (type == "TypeCast") {
         FS_TRY(Scalar value, bind(node["arg"]));
-        return bindConversion(catalog_, std::move(value), node["typeName"]);
+        Result<Scalar> cast = bindConversion(catalog_, value, node["typeName"]);
+        if (cast.ok() || !isWrittenInterval(node)) return cast;
+        Result<Scalar> span =
+            makeCast(std::move(value), foreignType(ForeignKind::kCalendarInterval));
+        return span.ok() ? span : cast;
     }
     if (type == "SQLValueFunction") return bindNow(node);
     if (type == "SubLink") return bindSubquery(node);
@@ -187,17 +202,18 @@ Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
     if (type == "GroupingFunc")
         return invalidAt(node.at,
                          "GROUPING() is not allowed here: use it in the select list or in HAVING");
-    return refusedAt(node.at, "a row value", "list or compare the columns one by one");
+    if (type == "RowExpr") return bindRowValue(catalog_, node, *this);
+    return refusedAt(node.at, "this expression", "see docs/reference/sql/functions.md");
 }
 
 Result<Scalar> ExpressionBinder::bindColumn(const Syntax& node)
 {
-    if (node["fields"].items.back().type == "A_Star")
-        return invalidAt(node.at, "* is not a value: name a column");
+    const bool hasStar = node["fields"].items.back().type == "A_Star";
     const std::vector<std::string> parts = node["fields"].texts();
     std::vector<const Relation*> scopes{&rows_};
     scopes.insert(scopes.end(), catalog_.outerRows.rbegin(), catalog_.outerRows.rend());
     for (const Relation* const scope : scopes) {
+        if (hasStar) break;
         const bool qualified = parts.size() > 1 && scope->hasTable(parts[0]);
         std::size_t next = qualified ? 1 : 0;
         FS_TRY(const auto id, scope->find(qualified ? parts[0] : "", parts[next], node.at));
@@ -210,6 +226,10 @@ Result<Scalar> ExpressionBinder::bindColumn(const Syntax& node)
         }
         return value;
     }
+    for (const Relation* const scope : scopes)
+        if (parts.size() == (hasStar ? 2 : 1) && scope->hasTable(parts[0]))
+            return bindWholeRow(catalog_, node.at, *scope, parts[0]);
+    if (hasStar) return invalidAt(node.at, "* is not a value: name a column");
     return rows_.missing(parts.size() > 1 ? parts[0] : "", parts.back(), node.at);
 }
 
@@ -217,14 +237,10 @@ Result<Scalar> ExpressionBinder::bindOperand(const Syntax& node, const std::stri
 {
     // Months have no fixed length, so + and - take them as text.
     Result<Scalar> value = bind(node);
-    const bool isInterval = node.type == "TypeCast" && node["arg"].has("sval")
-                            && !node["typeName"].has("typmods")
-                            && sameName(node["typeName"]["names"].items.back().text, "interval");
-    if (value.ok() || !isInterval) return value;
-    FS_TRY(Scalar text, bindLiteral(node["arg"]));
-    if (symbol == "+" || symbol == "-") return text;
-    Result<Scalar> span = makeCast(std::move(text), foreignType(ForeignKind::kCalendarInterval));
-    return span.ok() ? span : value;
+    const bool hasNoLength = !value.ok() || hasMonths(value->type);
+    return hasNoLength && isWrittenInterval(node) && (symbol == "+" || symbol == "-")
+               ? bindLiteral(node["arg"])
+               : value;
 }
 
 Result<Scalar> ExpressionBinder::bindOperator(const Syntax& node)
@@ -232,6 +248,7 @@ Result<Scalar> ExpressionBinder::bindOperator(const Syntax& node)
     const std::string& kind = node["kind"].text;
     const std::string& symbol = node["name"].items.back().text;
     const TextPosition at = node.at;
+    if (comparesRows(node)) return bindRowComparison(catalog_, node, *this);
     FS_TRY(Scalars operands, bindAll(node["rexpr"]["items"]));
     for (const char* side : {"rexpr", "lexpr"}) {
         if (!node.has(side) || node[side].type == "List") continue;
@@ -256,6 +273,7 @@ Result<Scalar> ExpressionBinder::bindOperator(const Syntax& node)
 
 Result<Scalar> ExpressionBinder::bindTest(const Syntax& node)
 {
+    if (node.type == "NullTest" && node["arg"].type == "RowExpr") return bindRowTest(node, *this);
     const std::string test = node["nulltesttype"].text + node["booltesttype"].text;
     const bool ofNull = test.ends_with("NULL") || test.ends_with("UNKNOWN");
     FS_TRY(const Scalar value, negatedIf(test.ends_with("FALSE"), node.at, bind(node["arg"])));
@@ -290,6 +308,7 @@ Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)
                               : !isDeclared && isInternalFunction(name))
         return unknownFunction(node.at, name);
     if (!isDeclared && isWindowBoundCall(name) && onCall_) return onCall_(node);
+    if (!isDeclared && isRowFunction(name)) return onCall_ ? onCall_(node) : misplacedRowCall(node);
     if (!isDeclared && (reductionOf(name) || name == "lead")) {
         if (onCall_) return onCall_(node);
         return invalidAt(node.at, name + "() is not allowed here: compute it in a subquery"

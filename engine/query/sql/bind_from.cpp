@@ -1,11 +1,10 @@
-// FROM: tables, subqueries, joins, lookups and UNNEST.
+// FROM: tables, subqueries, joins, lookups and functions that return rows.
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_expression.h"
-#include "engine/query/sql/bind_nested.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/decorrelate.h"
-#include "engine/query/sql/postgres_arrays.h"
+#include "engine/query/sql/row_functions.h"
 
 #include <algorithm>
 #include <utility>
@@ -24,9 +23,20 @@ Status checkTableCall(const Syntax& item)
     const Syntax& call = tableCallOf(item);
     if (call.has("agg_distinct"))
         return refusedAt(item.at, "DISTINCT in a table function", "remove it");
-    if (item.has("ordinality") && calledName(call) != "unnest")
-        return refusedAt(item.at, "WITH ORDINALITY without UNNEST", "use row_number()");
+    const bool isStream = isWindowCall(calledName(call)) || calledName(call) == "$lookup";
+    if (isStream && item.has("ordinality"))
+        return refusedAt(item.at, "WITH ORDINALITY on windows", "use row_number()");
+    if (isStream && (item.has("is_rowsfrom") || item.has("coldeflist")))
+        return refusedAt(item.at, "ROWS FROM or column types on windows", "remove them");
     return {};
+}
+
+// Of a function other than those for windows and lookups.
+bool callsFunction(const Syntax& item)
+{
+    static const std::vector<std::string> kKnownFunctions = allFunctionNames();
+    const std::string name = calledName(tableCallOf(item));
+    return isRowFunction(name) || std::ranges::count(kKnownFunctions, name) > 0;
 }
 
 JoinKind joinKindOf(const Syntax& join)
@@ -79,8 +89,7 @@ public:
     Result<Relation> bindItem(const Syntax& item)
     {
         FS_TRY_STATUS(checkTableCall(item));
-        if (calledName(tableCallOf(item)) == "unnest")
-            return joinElements({graph_.unit(item.at)}, item, {});
+        if (callsFunction(item)) return joinElements({graph_.unit(item.at)}, item, {});
         FS_TRY(Relation rows, rowsOf(item));
         FS_TRY_STATUS(applyAlias(rows, item));
         return rows;
@@ -92,9 +101,10 @@ public:
         FS_TRY_STATUS(graph_.checkSize(item.at));
         FS_TRY_STATUS(checkTableCall(item));
         const JoinKind kind = joinKindOf(join);
-        const bool unnests = calledName(tableCallOf(item)) == "unnest";
+        const bool unnests = callsFunction(item) && repeatsRows(left, item, join);
         FS_TRY(const JoinedTable table, joinedTableOf(item, left));
-        if ((unnests || table.entry != nullptr) && kind > JoinKind::kLeft)
+        if ((table.entry != nullptr || (callsFunction(item) && usesColumnsOf(left, item)))
+            && kind > JoinKind::kLeft)
             return refusedAt(item.at, "a RIGHT or FULL join with UNNEST or a lookup table",
                              "use JOIN or LEFT JOIN");
         if (unnests) return joinElements(std::move(left), item, join);
@@ -126,7 +136,7 @@ public:
 private:
     static bool isLateral(const Syntax& item)
     {
-        if (item.type != "JoinExpr") return item.has("lateral");
+        if (item.type != "JoinExpr") return item.has("lateral") || callsFunction(item);
         return isLateral(item["larg"]) || isLateral(item["rarg"]);
     }
 
@@ -149,9 +159,34 @@ private:
         return {};
     }
 
+    // Whether a name in the item may be a column or table of `rows`.
+    static bool usesColumnsOf(const Relation& rows, const Syntax& item)
+    {
+        if (item.type != "ColumnRef")
+            return std::ranges::any_of(item.items, [&rows](const Syntax& part) {
+                return part.type != "SubLink" && usesColumnsOf(rows, part);
+            });
+        const std::string& name = item["fields"].items[0].text;
+        return rows.hasTable(name)
+               || std::ranges::any_of(rows.columns, [&name](const NamedColumn& one) {
+                      return sameName(one.name, name);
+                  });
+    }
+
+    // Whether the function is computed for each left row, without the state of a join.
+    static bool repeatsRows(const Relation& left, const Syntax& item, const Syntax& join)
+    {
+        const JoinKind kind = joinKindOf(join);
+        const bool hasCondition = join.has("usingClause") || join.has("isNatural")
+                                  || (join.has("quals") && join["quals"]["boolval"].text.empty());
+        if (kind != JoinKind::kInner) return kind == JoinKind::kLeft && !hasCondition;
+        return !hasCondition || calledName(tableCallOf(item)) == "unnest"
+               || usesColumnsOf(left, item);
+    }
+
     static bool beginsWithUnnest(const Syntax& item)
     {
-        if (item.type != "JoinExpr") return calledName(tableCallOf(item)) == "unnest";
+        if (item.type != "JoinExpr") return callsFunction(item);
         return !item.has("alias") && joinKindOf(item) <= JoinKind::kLeft
                && beginsWithUnnest(item["larg"]);
     }
@@ -172,9 +207,10 @@ private:
         if (name == "$lookup")
             return refusedAt(item.at, "FOR SYSTEM_TIME at the start of FROM",
                              "put it on the right of a JOIN");
-        return refusedAt(
-            item.at, "the table function '" + name + "'",
-            "Foreshard " + nameAdvice(name, {"tumble", "hop", "cumulate", "session", "unnest"}));
+        std::vector<std::string> known = rowFunctionNames();
+        known.insert(known.begin(), {"tumble", "hop", "cumulate", "session"});
+        return refusedAt(item.at, "the table function '" + name + "'",
+                         "Foreshard " + nameAdvice(name, known));
     }
 
     Result<JoinedTable> joinedTableOf(const Syntax& item, Relation left)
@@ -264,36 +300,54 @@ private:
         return finish(std::move(pairing), graph_.add(std::move(lookup), {left.node}, item.at));
     }
 
+    Result<RowCalls> bindCalls(Relation& left, const Syntax& item)
+    {
+        Subqueries subqueries;
+        ExpressionBinder binder(catalog_, left, &subqueries);
+        RowCalls calls;
+        for (const Syntax& function : item["functions"].items) {
+            const std::vector<Syntax>& parts = function["items"].items;
+            const Syntax& declared =
+                parts.back().type == "List" ? parts.back()["items"] : item["coldeflist"];
+            FS_TRY(const RowCalls own, bindRowCalls(parts[0], declared, binder, catalog_));
+            calls.insert(calls.end(), own.begin(), own.end());
+        }
+        FS_TRY(left.node, joinSubqueries(left.node, subqueries, catalog_));
+        return calls;
+    }
+
     Result<Relation> joinElements(Relation left, const Syntax& item, const Syntax& join)
     {
-        FS_TRY(const Scalars arrays,
-               ExpressionBinder(catalog_, left).bindAll(tableCallOf(item)["args"]));
-        if (arrays.size() != 1 || arrays[0].type.kind != TypeKind::kJson)
-            return invalidAt(
-                item.at,
-                "UNNEST takes one array: declare the column as an array, or cast it to JSON");
-        FS_TRY(const Scalar array, catalog_.isPostgres() ? flattenedArray(arrays[0]) : arrays[0]);
-        UnnestNode unnest{array, joinKindOf(join) == JoinKind::kLeft};
-        const std::string name = item.has("alias") ? item["alias"]["aliasname"].text : "unnest";
-        unnest.added.push_back(graph_.addColumn({name, {TypeKind::kJson}}));
-        FS_TRY(const Scalar element,
-               typedElement(catalog_, array.type, graph_.column(unnest.added[0])));
+        FS_TRY(const RowCalls calls, bindCalls(left, item));
+        const std::string function = calledName(tableCallOf(item));
+        const bool isSingle =
+            calls.size() == 1 && calls[0].columns.size() == 1 && !item.has("coldeflist");
+        const bool isRenamed = isSingle && calls[0].takesAlias && item.has("alias");
+        const std::string& alias = item["alias"]["aliasname"].text;
+        if (isRenamed) graph_.rename(calls[0].element, alias);
+        FS_TRY(const Graph::Copies copies, expandRowCalls(graph_, left.node, calls,
+                                                          {joinKindOf(join) == JoinKind::kLeft,
+                                                           item.has("ordinality"), item.at}));
         Definitions typed;
-        Relation right{nullptr, {{name, graph_.columnFor(element, name, typed)}}};
-        if (item.has("ordinality")) {
-            unnest.added.push_back(graph_.addColumn({"ordinality", {TypeKind::kBigint}}));
-            right.columns.push_back({"ordinality", unnest.added[1]});
-        }
+        Relation right;
+        const auto add = [&](const std::string& name, const Scalar& value) {
+            right.columns.push_back(
+                {name, graph_.columnFor(value, name, typed), function == "unnest" ? "" : function});
+        };
+        for (const RowCall& call : calls)
+            for (const RowCall::Part& part : call.columns)
+                add(isRenamed ? alias : part.name, part.value);
+        if (item.has("ordinality")) add("ordinality", copies.number);
+        right.columns[0].isWholeRow = isSingle && !item.has("ordinality");
         FS_TRY_STATUS(applyAlias(right, item));
         // Without a table of the same name, `item.price` reads a field of the element.
-        if (!item["alias"].has("colnames") && element.type.kind == TypeKind::kJson)
+        if (function == "unnest" && isSingle && !item["alias"].has("colnames")
+            && calls[0].columns[0].value.type.kind == TypeKind::kJson)
             for (NamedColumn& column : right.columns)
                 column.table.clear();
         FS_TRY(Pairing pairing, pair(left, right, join, item.at));
-        if (unnest.outer && !pairing.conjuncts.empty())
-            return refusedAt(item.at, "LEFT JOIN UNNEST with a condition", "write ON TRUE");
-        Node* node = graph_.add(std::move(unnest), {left.node}, item.at);
-        node = graph_.filter(graph_.extend(node, std::move(typed)), pairing.conjuncts);
+        Node* const node =
+            graph_.filter(graph_.extend(copies.node, std::move(typed)), pairing.conjuncts);
         return finish(std::move(pairing), node);
     }
 
@@ -322,6 +376,11 @@ private:
             columns.push_back(
                 {left.columns[i].name, graph_.columnFor(value, name.text, pairing.merged)});
         }
+        for (NamedColumn& column : left.columns)
+            column.isOptional = column.isOptional || kind > JoinKind::kLeft;
+        for (NamedColumn& column : right.columns)
+            column.isOptional =
+                column.isOptional || kind == JoinKind::kLeft || kind == JoinKind::kFull;
         for (const Relation* const side : {&left, &right})
             columns.insert(columns.end(), side->columns.begin(), side->columns.end());
         if (!join.has("quals")) return pairing;

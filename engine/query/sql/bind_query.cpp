@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/postgres_rules.h"
 #include "engine/query/sql/query_calls.h"
+#include "engine/query/sql/row_functions.h"
 
 #include <algorithm>
 
@@ -22,6 +23,8 @@ std::string impliedName(const Syntax& node, const Relation& rows)
 {
     if (node.type == "TypeCast") return impliedName(node["arg"], rows);
     if (node.type == "GroupingFunc") return "grouping";
+    if (node.type == "A_Indirection" && isRowFunction(calledName(node["arg"])))
+        return node["indirection"].items.back().text;
     if (node["subLinkType"].text == "EXISTS_SUBLINK") return "exists";
     if (node["subLinkType"].text == "EXPR_SUBLINK" && node["subselect"].has("targetList")) {
         const Syntax& target = node["subselect"]["targetList"].items[0];
@@ -178,6 +181,10 @@ private:
                                  "column '" + target.name + "' is ambiguous: rename one with AS");
             found = &target;
         }
+        // The name of a column comes before that of a table.
+        if (found != nullptr && rows_.hasTable(found->name)
+            && !rows_.placeOf({.text = found->name}, {}).ok())
+            return found->value;
         Result<Scalar> value = calls_.binder(true).bind(node);
         if (found != nullptr && (prefersTarget || !value.ok())) return found->value;
         return value;

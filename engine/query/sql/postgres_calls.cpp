@@ -104,7 +104,11 @@ Status convertTexts(const std::string& name, Scalars& arguments, const std::stri
     }
     if (arguments.size() < 2 || arguments[1].type.kind != TypeKind::kText) return {};
     const bool hasRegex =
-        isMatch || isListedIn(" regexp_like regexp_substr regexp_replace regexp_count ", name)
+        isMatch
+        || isListedIn(
+            " regexp_like regexp_substr regexp_replace regexp_count regexp_instr regexp_match"
+            " $regexp_matches regexp_split_to_array ",
+            name)
         || (name == "substring" && arguments.size() == 2);
     if (hasRegex && !arguments[1].text.starts_with(kPosixRegexPrefix)) {
         FS_TRY(arguments[1],
@@ -182,6 +186,7 @@ bool returnsInt(const std::string& name)
 {
     return isListedIn(
         " length char_length character_length octet_length position strpos ascii get_byte"
+        " regexp_instr bit_length num_nulls num_nonnulls"
         " regexp_count width_bucket cardinality array_length array_upper array_lower array_ndims"
         " array_position json_array_length jsonb_array_length ",
         name);

@@ -95,6 +95,7 @@ Result<ColumnId> QueryCalls::addKey(const Scalar& value, const std::string& name
     if (isColumn(value) && group_.keys.contains(idOf(value))) return idOf(value);
     // The subqueries that the key needs are computed before the grouping.
     ColumnSet used = columnsOf({value});
+    rowCalls_.moveBeforeGroups(used);
     Subqueries needed;
     for (auto subquery = subqueries_.end(); subquery != subqueries_.begin();) {
         if (!used.contains((--subquery)->result)) continue;
@@ -105,6 +106,7 @@ Result<ColumnId> QueryCalls::addKey(const Scalar& value, const std::string& name
     if (std::ranges::any_of(used, [this](ColumnId id) { return results_.contains(id); }))
         return invalidAt(
             at, "GROUP BY names an aggregate or window function: compute it in a subquery");
+    FS_TRY_STATUS(rowCalls_.checkUnusedBy(needed));
     FS_TRY(rows_.node, joinSubqueries(rows_.node, needed, catalog_));
     for (const auto& key : group_.keys)
         if (key.second == value) return key.first;
@@ -165,6 +167,10 @@ Result<Scalar> QueryCalls::addCall(const Syntax& node, bool allowsOver)
 {
     if (node.type == "GroupingFunc") return addGrouping(node);
     if (isWindowBoundCall(calledName(node))) return windowBoundOf(node);
+    if (isRowFunction(calledName(node))) {
+        ExpressionBinder inner = binder(true);
+        return allowsOver ? rowCalls_.add(node, inner, catalog_) : misplacedRowCall(node);
+    }
     const bool over = node.has("over");
     BoundCall call{
         .function = calledName(node), .distinct = node.has("agg_distinct"), .at = node.at};
@@ -309,7 +315,8 @@ Status QueryCalls::regroup(Scalar& value, TextPosition at) const
     if (isColumn(value) && rows_.arrival == idOf(value))
         return refusedAt(at, "now() or proctime() beside groups",
                          "use it in an outer query on the groups");
-    if (isColumn(value) && rows_.node->columns.contains(idOf(value)))
+    if (isColumn(value)
+        && (rows_.node->columns.contains(idOf(value)) || rowCalls_.isBeforeGroups(idOf(value))))
         return invalidAt(
             at, "column '" + catalog_.graph.describe(value)
                     + "' is not grouped: add it to GROUP BY, or use an aggregate such as max()");
@@ -354,8 +361,9 @@ Result<Node*> QueryCalls::buildGroups(TextPosition at)
         for (const ColumnId id : outerColumnsOf(subquery.rows.node, rows_.node->columns))
             FS_TRY_STATUS(regroup(aliases[id] = graph.column(id), subquery.at));
     }
+    FS_TRY(Node* const rows, rowCalls_.expand(graph, rows_.node, true));
     FS_TRY(Node* const groups,
-           addGroups(graph, rows_.node, group_, sets_.value_or(KeySets(1)), groupings, at));
+           addGroups(graph, rows, group_, sets_.value_or(KeySets(1)), groupings, at));
     return graph.extend(groups, std::move(aliases));
 }
 
@@ -379,6 +387,7 @@ Result<Node*> QueryCalls::build(Scalars having, TextPosition at)
 {
     Graph& graph = catalog_.graph;
     FS_TRY(Node * node, isGrouped() ? buildGroups(at) : rows_.node);
+    FS_TRY_STATUS(rowCalls_.checkUnusedBy(subqueries_));
     const Subqueries afterWindows = takeSubqueriesOnWindows();
     Scalars last = takeConjunctsOn(subqueries_, having);
     FS_TRY(node, joinSubqueries(graph.filter(node, std::move(having)), subqueries_, catalog_));
@@ -387,7 +396,9 @@ Result<Node*> QueryCalls::build(Scalars having, TextPosition at)
         FS_TRY_STATUS(regroupOver(over));
         node = graph.add(over, {node}, over.calls[0].at);
     }
-    return joinSubqueries(node, afterWindows, catalog_);
+    FS_TRY(node, joinSubqueries(node, afterWindows, catalog_));
+    FS_TRY_STATUS(rowCalls_.regroup(std::bind_front(&QueryCalls::regroup, this)));
+    return rowCalls_.expand(graph, node, false);
 }
 
 }  // namespace foreshard::sql::planner

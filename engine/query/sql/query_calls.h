@@ -3,6 +3,7 @@
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/grouping_sets.h"
+#include "engine/query/sql/listed_row_calls.h"
 
 namespace foreshard::sql::planner {
 
@@ -50,6 +51,7 @@ private:
     std::optional<GroupWindow> window_;
     std::map<ColumnId, std::pair<Scalars, TextPosition>> groupings_;  // the calls of GROUPING()
     std::vector<OverNode> overs_;
+    ListedRowCalls rowCalls_;
     Subqueries subqueries_;  // outside of aggregates and keys
     ColumnSet results_;      // of all calls
 };

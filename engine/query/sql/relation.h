@@ -9,8 +9,10 @@ struct NamedColumn {
     std::string name;
     ColumnId id = 0;
     std::string table = {};
-    bool hidden = false;  // * does not list it
-    bool merged = false;  // by USING: only found with its table's name
+    bool hidden = false;      // * does not list it
+    bool merged = false;      // by USING: only found with its table's name
+    bool isOptional = false;  // an outer join may lack its table's row
+    bool isWholeRow = false;  // the only column of a function: the table's name stands for it
 };
 
 // The ORDER BY of a query, as far as its keys are selected.

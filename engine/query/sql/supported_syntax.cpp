@@ -36,7 +36,7 @@ constexpr auto kNodeForms = std::to_array<NodeForm>({
     {"CommonTableExpr", "ctename aliascolnames ctequery ctematerialized"},
     {"RangeVar", "relname inh alias relpersistence=p relpersistence=t"},
     {"RangeSubselect", "subquery alias lateral"},
-    {"RangeFunction", "functions alias lateral ordinality"},
+    {"RangeFunction", "functions alias lateral ordinality is_rowsfrom coldeflist"},
     {"JoinExpr", "jointype larg rarg quals usingClause isNatural alias"},
     {"Alias", "aliasname colnames"},
     {"ResTarget", "name val"},
@@ -100,7 +100,7 @@ constexpr auto kRefusals = std::to_array<Refusal>({
     {"func_variadic", "VARIADIC"},
     {"useOp", "ORDER BY with USING", "use ASC or DESC"},
     {"refname", "a window that extends another", "write the whole window"},
-    {"is_rowsfrom", "ROWS FROM"},
+
     {"bsval", "a bit string", "write a decimal number"},
     {"inhRelations", "INHERITS", "list the columns"},
     {"partspec", "PARTITION BY on a table"},

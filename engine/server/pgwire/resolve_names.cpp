@@ -98,6 +98,7 @@ private:
         } else if (word.is("table") || (level.isInFrom && isAnyOf(word, {",", "join"}))) {
             level.expectsItem = true;
         } else if (level.expectsItem && word.isName() && !isAnyOf(word, {"lateral", "only"})
+                   && !(word.is("rows") && token(i + 1).is("from"))
                    && !token(dottedNameAt(tokens_, i).end).is("(")) {
             level.expectsItem = false;
             return addNamed(i, level);

@@ -124,7 +124,8 @@ DataType literalArrayType(const Scalar& literal, DataType type)
 
 DataType arrayResultType(const std::string& name, const std::vector<Scalar>& arguments)
 {
-    if (isWordOf(" split string_to_array map_keys ", name))
+    if (isWordOf(" split string_to_array map_keys regexp_match regexp_split_to_array parse_ident ",
+                 name))
         return computedArray(arrayOf({TypeKind::kText}));
     if (!name.starts_with("array_")) return arrayOf({});
     DataType array = arguments.front().type;

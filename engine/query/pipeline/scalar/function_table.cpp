@@ -3,6 +3,7 @@
 #include "engine/common/base/overloaded.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/postgres_functions.h"
+#include "engine/query/pipeline/scalar/series_functions.h"
 
 #include <algorithm>
 
@@ -134,6 +135,7 @@ const FunctionTable& FunctionTable::builtIn()
         addLuaFunctions(table);
         addPostgresFunctions(table);
         addCalendarIntervalFunctions(table);
+        addSeriesFunctions(table);
         return table;
     }();
     return kBuiltIn;

@@ -1,6 +1,6 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/scalar/function_table.h"
-#include "engine/query/pipeline/scalar/posix_regex.h"
+#include "engine/query/pipeline/scalar/regex_search.h"
 #include "engine/query/pipeline/scalar/text_memo.h"
 #include "engine/query/pipeline/scalar/unicode_text.h"
 
@@ -8,57 +8,6 @@
 
 namespace foreshard::sql {
 namespace {
-
-using Regex = std::shared_ptr<const RE2>;
-using RegexGroups = std::vector<re2::StringPiece>;
-
-// `onlyTests`: the caller does not ask where a match is.
-Result<Regex> compileRegex(std::string pattern, BytesView flags, bool onlyTests = false)
-{
-    if (flags.find_first_not_of("gic") != BytesView::npos)
-        return Error{Errc::kInvalid, "unknown flag in '" + printable(flags) + "': use g, i or c"};
-    RE2::Options options(RE2::Quiet);
-    options.set_dot_nl(true);
-    options.set_case_sensitive(flags.find('i') == BytesView::npos);
-    if (pattern.starts_with(kPosixRegexPrefix)) {
-        PosixRegex posix = translatePosixRegex(BytesView(pattern).substr(kPosixRegexPrefix.size()));
-        if (posix.match == PosixRegex::Match::kUnknown && !onlyTests)
-            return Error{Errc::kInvalid, "the pattern has a greedy part after a non-greedy one"}
-                .withAdvice("make all quantifiers alike, or end the pattern with $");
-        options.set_longest_match(posix.match == PosixRegex::Match::kLongest);
-        pattern = std::move(posix.pattern);
-    }
-    Regex regex = std::make_shared<const RE2>(pattern, options);
-    if (regex->ok()) return regex;
-    return Error{Errc::kInvalid,
-                 "the pattern is invalid (" + printable(regex->error())
-                     + "): use RE2 syntax, which has no lookaround or back references"};
-}
-
-BytesView flagsAt(const Scalar& call, std::size_t i)
-{
-    return i < call.arguments.size() ? BytesView(call.arguments[i].text) : BytesView();
-}
-
-bool findMatch(const RE2& regex, BytesView text, std::size_t from,
-               std::span<re2::StringPiece> groups)
-{
-    return regex.Match({text.data(), text.size()}, from, text.size(), RE2::UNANCHORED,
-                       groups.data(), static_cast<int>(groups.size()));
-}
-
-// Calls `visit` with the start of each match, until it returns false.
-template <class Visit>
-void forEachMatch(const RE2& regex, BytesView text, RegexGroups& groups, Visit visit)
-{
-    for (std::size_t from = 0; findMatch(regex, text, from, groups);) {
-        const auto at = static_cast<std::size_t>(groups[0].data() - text.data());
-        if (!visit(at) || at == text.size()) return;
-        from =
-            at
-            + (groups[0].empty() ? unicode::prefix(text.substr(at), 1).size() : groups[0].size());
-    }
-}
 
 Result<Kernel> matchKernel(const std::string& pattern, BytesView flags)
 {
@@ -171,22 +120,6 @@ Result<Kernel> prepareRegexExtract(const Scalar& call)
     });
 }
 
-void appendReplacement(Bytes& out, BytesView replacement, const RegexGroups& groups)
-{
-    for (std::size_t i = 0; i < replacement.size(); ++i) {
-        const char next =
-            replacement[i] == '\\' && i + 1 < replacement.size() ? replacement[i + 1] : ' ';
-        if (next == '&' || (next >= '1' && next <= '9')) {
-            const auto group = static_cast<std::size_t>(next == '&' ? 0 : next - '0');
-            if (group < groups.size()) out.append(groups[group].data(), groups[group].size());
-            ++i;
-        } else {
-            out += replacement[i];
-            if (next == '\\') ++i;
-        }
-    }
-}
-
 BytesView replaceMatches(KernelCall& c, const RE2& regex, RegexGroups& groups, bool all)
 {
     const BytesView text = c.text(0);
@@ -247,6 +180,7 @@ void addPatternFunctions(FunctionTable& table)
     table.add("regexp_substr substring(TEXT, TEXT!) TEXT", prepareRegexExtract);
     table.add("regexp_replace(TEXT, TEXT!, TEXT, TEXT!?) TEXT", prepareRegexReplace);
     table.add("regexp_count(TEXT, TEXT!) BIGINT", prepareRegexCount);
+    addRegexSearches(table);
 }
 
 }  // namespace foreshard::sql

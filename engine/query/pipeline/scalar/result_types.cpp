@@ -62,8 +62,8 @@ DataType temporalResultType(const std::string& name, TypeKind kind,
 
 DataType jsonResultType(const std::string& name, const std::vector<Scalar>& arguments)
 {
-    static constexpr std::string_view kArrayMakers[] = {"json_array", "split", "map_keys",
-                                                        "map_values"};
+    static constexpr std::string_view kArrayMakers[] = {
+        "json_array", "split", "map_keys", "map_values", "regexp_match", "parse_ident"};
     const bool makesArray = name.starts_with("array_") || name.ends_with("_to_array")
                             || std::ranges::count(kArrayMakers, name) > 0;
     if (makesArray) return arrayResultType(name, arguments);

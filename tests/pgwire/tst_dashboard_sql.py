@@ -1,0 +1,140 @@
+"""The SQL of dashboards gives PostgreSQL's answers, in views that follow changes and in queries.
+
+The cases are in the folder dashboard_sql. An indented line continues the one before it.
+"""
+import json
+import pathlib
+import random
+import re
+import unittest
+from decimal import Decimal
+
+import psycopg
+from postgres import Postgres
+from serving import ServingTest
+
+SETTINGS = "SET dialect = 'postgresql'; SET time_zone = 'Europe/Berlin';"
+TIMES = ["2024-01-31 08:00:00", "2024-02-29 12:00:00.25", "2024-03-30 02:30:00",
+         "2021-01-03 00:07:09.125", "2000-12-31 23:00:01", "2023-10-28 02:15:00"]
+VALUES = {
+    "g TEXT": ["a", "b"], "k INT": [1, 2, 3, 5, 8], "n INT": [-2, 0, 1, 2, 3, 6],
+    "d DECIMAL(9, 2)": [0, 0.5, -0.25, 12.75, -1234.5, 98765.43],
+    "f FLOAT8": [0.1, -1.75, 2.5, 100, 12345.678], "p BOOLEAN": [True, False],
+    "s TEXT": ["", "a,b,,c", " Hello  World ", "Grüße 12 €34", "it's \\ \"x\"", "order", "abab_1"],
+    "t TIMESTAMP": TIMES, "u TIMESTAMPTZ": [time + "+01" for time in TIMES],
+    "tags TEXT[]": [[], ["x"], ["x", None, "y z", "x"]], "sizes INT[]": [[], [3], [1, 2, None, 2]],
+    "j JSONB": [{}, {"a": 1, "b": {"c": [1, "x", None]}}, {"a": "q\"ü", "b": None, "long": [2.5]},
+                {"a": [{"v": 1}, {"v": 4, "w": True}], "b": 3}],
+    "l JSONB": [[], [1, 2, 3.5], ["x", None, {"a": 2}, [4, 5]]],
+}
+COLUMNS = ", ".join(["id INT PRIMARY KEY", *VALUES])
+ROWS = 40
+
+
+def cases(name):
+    text = (pathlib.Path(__file__).parent / "dashboard_sql" / f"{name}.txt").read_text("utf-8")
+    lines = re.sub(r"\n +", " ", text).splitlines()
+    return [line for line in lines if line and not line.startswith("--")]
+
+
+def comparable(value):
+    if isinstance(value, (list, tuple)):
+        return [comparable(part) for part in value]
+    if isinstance(value, dict):
+        return {name: comparable(part) for name, part in sorted(value.items())}
+    if isinstance(value, (float, Decimal)):
+        value = float(f"{value:.12g}")
+        return int(value) if value.is_integer() else value
+    return f"{value.timestamp()} UTC" if getattr(value, "tzinfo", None) else value
+
+
+def unordered(rows):
+    return sorted(comparable(rows), key=repr)
+
+
+class Dashboards(ServingTest):
+    maxDiff = 1500
+
+    @classmethod
+    def setUpClass(cls):
+        cls.oracle = psycopg.connect(Postgres(cls, "timezone='Europe/Berlin'").conninfo,
+                                     autocommit=True)
+        cls.addClassCleanup(cls.oracle.close)
+        columns = re.sub(r"TEXT(\[])?", r'\g<0> COLLATE "C.utf8"', COLUMNS)
+        cls.oracle.execute(f"CREATE TABLE v ({columns})")
+
+    def change_rows(self, keys, deleted=()):
+        rows = [{column.split()[0]: self.chance.choice([None, *values, *values])
+                 for column, values in VALUES.items()} | {"id": key} for key in keys]
+        gone = [{"_key": json.dumps({"id": key}), "_tombstone": True} for key in deleted]
+        self.append("in.jsonl", *map(json.dumps, rows + gone))
+        self.oracle.execute("DELETE FROM v WHERE id = ANY(%s)", [[*keys, *deleted]])
+        self.oracle.execute("INSERT INTO v SELECT * FROM json_populate_recordset(NULL::v, %s)",
+                            [json.dumps(rows)])
+
+    def serve_views(self, queries=(), settings=SETTINGS):
+        """Each view has seen insertions, updates and deletions when this returns."""
+        self.chance = random.Random(1)
+        self.oracle.execute("TRUNCATE v")
+        self.change_rows(range(ROWS))
+        views = "".join(f"CREATE MATERIALIZED VIEW v{n} AS {query};\n"
+                        for n, query in enumerate(queries))
+        (self.folder / "job.sql").write_text(
+            f"{settings} CREATE TABLE e ({COLUMNS}) WITH (path = 'in.jsonl', envelope = 'upsert');"
+            f"CREATE MATERIALIZED VIEW v AS SELECT * FROM e;\n{views}", "utf-8")
+        self.call("explain", "--sql", "job.sql")
+        self.serve((self.folder / "job.sql").read_text("utf-8"), "--shards", 1)
+        self.db.execute("SET timezone = 'Europe/Berlin'")
+        self.await_rows("SELECT count(*) FROM v", [(ROWS,)])
+        self.change_rows(range(0, ROWS, 3), deleted=[1, 7, 20])
+        self.await_rows("SELECT count(*) FROM v", [(ROWS - 3,)])
+
+    def compare_queries(self, name):
+        """Jobs refuse the queries that begin with ?, or cannot keep their order."""
+        queries = cases(name)
+        in_jobs = [query for query in queries if not query.startswith("?")]
+        self.serve_views(in_jobs)
+        for query in queries:
+            with self.subTest(query=query):
+                form = comparable if re.search(r"ORDER BY [^()]*$", query) else unordered
+                theirs = self.oracle.execute(query.lstrip("?"))
+                expected = theirs.fetchall()
+                self.assertTrue(expected)
+                self.assertEqual(form(self.rows(query.lstrip("?"))), form(expected))
+                if query in in_jobs:
+                    ours = self.db.execute(f"SELECT * FROM v{in_jobs.index(query)}")
+                    self.assertEqual(unordered(ours.fetchall()), unordered(expected))
+                    self.assertEqual(ours.description[0].name, theirs.description[0].name)
+
+    def assert_refused(self, advice_by_query):
+        for query, advice in advice_by_query.items():
+            with self.subTest(query=query), self.assertRaisesRegex(psycopg.Error, advice):
+                self.rows(query)
+
+    def test_functions_that_return_rows(self):
+        self.compare_queries("row_functions")
+        self.assertEqual(self.rows("SELECT sum(g) FROM generate_series(%s, %s) g", "2", "4"), [(9,)])
+        self.assertEqual(self.rows("SELECT count(*) FROM generate_series(now() - INTERVAL '6 hours',"
+                                   " now(), '1 hour')"), [(7,)])
+        self.assert_refused({
+            "SELECT generate_series(1, 5, 0)": "the step is zero",
+            "SELECT * FROM generate_series(1, 100000001)": "more than 100000000 values",
+            "SELECT generate_series(1, 1000001), unnest(ARRAY[1])": "more than 1000000 values",
+            "SELECT * FROM generate_series('a', 'b')": "exact numbers",
+            "SELECT * FROM v WHERE unnest(tags) = 'x'": "call it in FROM",
+            "SELECT sum(unnest(sizes)) FROM v": "call it in FROM",
+            "SELECT unnest(sizes) IN (SELECT k FROM v) FROM v": "call it in FROM",
+            "SELECT unnest(sizes), count(*) FROM v": "not grouped",
+            "SELECT * FROM v RIGHT JOIN unnest(tags) ON true": "use JOIN or LEFT JOIN",
+            "SELECT * FROM jsonb_each('[1]')": "jsonb_each: .* is not an object",
+            "SELECT * FROM json_to_record('{}')": "needs its columns"})
+
+    def test_row_values(self):
+        self.compare_queries("row_values")
+        self.assertEqual(self.rows("SELECT id FROM v WHERE (id, 0) < (%s, %s)", "1", "0"), [(0,)])
+        self.assert_refused({"SELECT (1, 2) = (1, 2, 3)": "the same number",
+                             "SELECT (1, 2) + (1, 2)": "apply it to their columns"})
+
+
+if __name__ == "__main__":
+    unittest.main()
