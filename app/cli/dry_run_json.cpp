@@ -3,6 +3,7 @@
 #include "app/cli/commands.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/query/pipeline/sql_state.h"
 
 #include <nlohmann/json.hpp>
 
@@ -30,14 +31,15 @@ std::string dryRunJson(const DryRunOutcome& outcome)
 
 int reportErrorWithJson(const Error& error)
 {
-    writeOut(indentedJson({{"ok", false},
-                           {"code", errcName(error.code)},
-                           {"reason", nameOf(error.reason)},
-                           {"message", printable(error.message)},
-                           {"detail", printable(error.withoutPosition().message)},
-                           {"advice", printable(error.advice())},
-                           {"line", error.position.line},
-                           {"column", error.position.column}}));
+    writeOut(indentedJson(
+        {{"ok", false},
+         {"code", errcName(error.code)},
+         {"reason", nameOf(sql::stateCodeOf(error) ? ErrorReason::kUnspecified : error.reason)},
+         {"message", printable(error.message)},
+         {"detail", printable(error.withoutPosition().message)},
+         {"advice", printable(error.advice())},
+         {"line", error.position.line},
+         {"column", error.position.column}}));
     return reportError(error);
 }
 

@@ -105,7 +105,7 @@ class Clients(ServingTest):
         lookup = "SELECT orders FROM spent WHERE customer = %s"
         for customer, rows in [("ann", [(2,)]), ("bob", [(1,)]), ("cy", []), (None, [])] * 3:
             self.assertEqual(self.rows(lookup, customer), rows)
-        self.assert_fails("22000", "SELECT 1 / (orders - 1) FROM spent")
+        self.assert_fails("22012", "SELECT 1 / (orders - 1) FROM spent")
         self.assert_fails("25P02", lookup, "ann")
         self.db.rollback()
         with self.db.cursor("paged") as cursor:

@@ -4,6 +4,7 @@ import subprocess
 import unittest
 
 import asyncpg
+import psycopg
 from postgres import BIN, Postgres
 from serving import PASSWORD, ServingTest, connect, conninfo
 
@@ -89,6 +90,49 @@ class Sessions(ServingTest):
         self.assertIn("remove one", self.psql("COPY totals TO STDOUT (FORMAT binary, HEADER)",
                                               code=1))
 
+    def test_errors_have_the_codes_of_postgresql(self):
+        oracle = Postgres(type(self))
+        oracle.sql(f"""CREATE TABLE orders ({COLUMNS}); CREATE VIEW totals AS {TOTALS};
+            INSERT INTO orders VALUES ('north', 20.5), ('south', NULL), ('north', 1.25)""")
+        theirs = self.enterContext(psycopg.connect(oracle.conninfo, autocommit=True))
+        for query in """
+                TABLE missing
+                SELECT t.n FROM totals
+                SELECT missing FROM totals
+                SELECT n FROM totals a, totals b
+                SELECT 1 FROM totals, totals
+                SELECT missing(n) FROM totals
+                SELECT lower(n, n) FROM totals
+                SELECT n FROM totals WHERE n = true
+                SELECT n FROM totals WHERE n
+                SELECT n, count(*) FROM totals
+                SELECT n FROM totals WHERE count(*) > 1
+                SELECT n::missing FROM totals
+                SELECT n FROM
+                SELECT 'n
+                SELEKT 1
+                SELECT $1
+                SHOW missing
+                SET statement_timeout = 'never'
+                SELECT n / (n - 1) FROM totals
+                SELECT total % 0 FROM totals
+                SELECT n * 9223372036854775807 FROM totals
+                SELECT 'x'::bigint
+                SELECT shop::bigint FROM totals
+                SELECT shop::jsonb FROM totals
+                SELECT shop::date FROM totals
+                """.strip().splitlines():
+            with self.subTest(query):
+                with self.assertRaises(psycopg.Error) as raised:
+                    theirs.execute(query)
+                self.assert_fails(raised.exception.sqlstate, query)
+
+    def test_the_default_isolation_level_outlasts_a_local_setting(self):
+        self.db.execute("""BEGIN; SET LOCAL jit = on;
+            SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL REPEATABLE READ; COMMIT""")
+        self.assertEqual(self.rows("SHOW transaction_isolation") + self.rows("SHOW jit"),
+                         [("repeatable read",), ("off",)])
+
     def test_copy_takes_a_list_of_columns(self):
         self.assertCountEqual(self.psql('COPY public.totals(n, "shop") TO STDOUT CSV').split(),
                               ["2,north", "1,south"])
@@ -99,7 +143,7 @@ class Sessions(ServingTest):
         self.assertEqual(self.rows('''SELECT shop.public.totals.n FROM "shop"."public"."totals"
             WHERE shop = 'north' '''), [(2,)])
         self.assertEqual(self.rows("SELECT count(*) FROM shop.information_schema.views"), [(1,)])
-        self.assert_fails("42000", "SELECT * FROM other.public.totals")
+        self.assert_fails("42P01", "SELECT * FROM other.public.totals")
 
     def test_a_pool_of_asyncpg_resets_its_connection(self):
         async def count_twice():

@@ -155,8 +155,8 @@ class Borders(ServingTest):
                     binary=binary)
                 self.assertEqual((cursor.description[0].name, *cursor.fetchone()),
                                  (letter, letter * 3, ord(letter)))
-            self.assertIn(letter, self.assert_fails("42000", f'TABLE "{letter}"'))
-            self.assertIn("set client_encoding", self.assert_fails("22000", "TABLE v"))
+            self.assertIn(letter, self.assert_fails("42P01", f'TABLE "{letter}"'))
+            self.assertIn("set client_encoding", self.assert_fails("22P05", "TABLE v"))
         self.assert_fails("0A000", "SET client_encoding = 'EBCDIC'")
         self.db.execute("SET NAMES 'utf-8'")
         self.assertEqual(self.rows("TABLE v"), [("na\ufffdve",)])
@@ -177,7 +177,7 @@ class Borders(ServingTest):
                       "is_null(1)", '* FROM unnest("$array_of_size"(3))',
                       '* FROM v JOIN "$lookup"(v, 1) w ON true'):
             with self.subTest(query):
-                self.assertIn("the function", self.assert_fails("0A000", f"SELECT {query}"))
+                self.assertIn("the function", self.assert_fails("42883", f"SELECT {query}"))
                 self.assertIn("the function", self.call(
                     "explain", "--query", f"{self.JOB}; SELECT {query}", code=2).stderr)
 

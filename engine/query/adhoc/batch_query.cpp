@@ -3,6 +3,7 @@
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/pipeline/stage/compiled_stage.h"
 #include "engine/query/pipeline/stage/entry_layout.h"
 #include "engine/query/state/state_spill.h"
@@ -66,8 +67,8 @@ Result<std::shared_ptr<const QueryPart>> compilePart(const Stage& stage)
 Status checkValues(const ValueContext& values)
 {
     if (values.errors.count == 0) return {};
-    return Error{Errc::kInvalid, values.errors.first}.withAdvice(
-        "exclude such values with WHERE, nullif() or CASE");
+    return withState(values.errors.state, {Errc::kInvalid, values.errors.first})
+        .withAdvice("exclude such values with WHERE, nullif() or CASE");
 }
 
 // A job that does not depend on the order of an enum continues when the database changes its
@@ -296,6 +297,12 @@ RowPages rowRange(const RowPages& pages, std::int64_t first, std::int64_t end)
 }  // namespace
 
 Result<BatchQuery> BatchQuery::compile(planner::Tokens query, const QueryScope& scope)
+{
+    FS_TRY(planner::Syntax select, planner::parseStatement(std::move(query), scope.dialect));
+    return compile(std::move(select), scope);
+}
+
+Result<BatchQuery> BatchQuery::compile(planner::Syntax query, const QueryScope& scope)
 {
     BatchQuery made;
     FS_TRY(made.query_, compileQuery(std::move(query), scope));

@@ -20,6 +20,7 @@ public:
     using Watch = std::function<Status(std::size_t bytes)>;
 
     static Result<BatchQuery> compile(planner::Tokens query, const QueryScope& scope);
+    static Result<BatchQuery> compile(planner::Syntax query, const QueryScope& scope);
 
     const std::vector<DataType>& orderedEnums() const { return query_.orderedEnums; }
     const Plan& plan() const { return query_.plan; }

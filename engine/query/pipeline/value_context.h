@@ -7,14 +7,19 @@
 
 namespace foreshard::sql {
 
+enum class SqlState : std::uint8_t;
+
 // A value that cannot be computed (overflow, a failed cast, division by zero) is NULL, and counted.
 struct ValueErrors {
     std::uint64_t count = 0;
     std::string first = {};
+    SqlState state = {};  // of the first
 
-    void add(std::string_view what)
+    void add(std::string_view what, SqlState condition = {})
     {
-        if (count++ == 0) first = what;
+        if (count++ != 0) return;
+        first = what;
+        state = condition;
     }
 };
 

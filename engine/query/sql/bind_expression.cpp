@@ -5,6 +5,7 @@
 #include "engine/query/pipeline/operators/aggregate_calls.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_nested.h"
 #include "engine/query/sql/bind_query.h"
@@ -74,8 +75,8 @@ Error unknownFunction(TextPosition at, const std::string& name)
     if (stem == "tumble" || stem == "hop" || stem == "session")
         advice = "write GROUP BY " + stem + "(column, INTERVAL ...), and select " + stem
                  + "_start() or " + stem + "_end() with the same arguments";
-
-    return refusedAt(at, "the function '" + name + "'", advice);
+    return withState(SqlState::kUndefinedFunction,
+                     refusedAt(at, "the function '" + name + "'", advice));
 }
 
 Result<Scalar> callAt(TextPosition at, const std::string& name, Scalars arguments)
@@ -132,8 +133,9 @@ Result<Scalar> ExpressionBinder::bindCondition(const Syntax& node)
     const TypeKind kind = value.type.kind;
     if (kind != TypeKind::kBoolean && kind != TypeKind::kNull && kind != TypeKind::kJson
         && !value.type.isLoose)
-        return invalidAt(node.at, std::string("the condition is ") + nameOf(kind)
-                                      + ", not BOOLEAN: compare it with a value");
+        return withState(SqlState::kDatatypeMismatch,
+                         invalidAt(node.at, std::string("the condition is ") + nameOf(kind)
+                                                + ", not BOOLEAN: compare it with a value"));
     return located(node.at, makeCast(std::move(value), {TypeKind::kBoolean}));
 }
 
@@ -311,8 +313,10 @@ Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)
     if (!isDeclared && isRowFunction(name)) return onCall_ ? onCall_(node) : misplacedRowCall(node);
     if (!isDeclared && (reductionOf(name) || name == "lead")) {
         if (onCall_) return onCall_(node);
-        return invalidAt(node.at, name + "() is not allowed here: compute it in a subquery"
-                                      + (node.has("over") ? "" : ", or filter groups with HAVING"));
+        return withState(
+            SqlState::kGroupingError,
+            invalidAt(node.at, name + "() is not allowed here: compute it in a subquery"
+                                   + (node.has("over") ? "" : ", or filter groups with HAVING")));
     }
     if (node.has("over") || node.has("agg_star") || node.has("agg_distinct")
         || node.has("agg_filter") || node.has("agg_order")) {

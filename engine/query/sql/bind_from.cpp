@@ -1,5 +1,6 @@
 // FROM: tables, subqueries, joins, lookups and functions that return rows.
 #include "engine/connectors/format/nearest_name.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
@@ -358,7 +359,9 @@ private:
             return tooLargeAt(at, "the join", kRowColumnsMax, "columns");
         for (const NamedColumn& column : right.columns)
             if (!column.table.empty() && left.hasTable(column.table))
-                return invalidAt(at, "FROM has '" + column.table + "' twice: rename one with AS");
+                return withState(
+                    SqlState::kDuplicateAlias,
+                    invalidAt(at, "FROM has '" + column.table + "' twice: rename one with AS"));
         Pairing pairing;
         std::vector<NamedColumn>& columns = pairing.rows.columns;
         const JoinKind kind = joinKindOf(join);

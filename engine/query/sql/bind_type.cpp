@@ -5,6 +5,7 @@
 #include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/foreign_calls.h"
 #include "engine/query/sql/job_zone.h"
 
@@ -117,8 +118,9 @@ Result<DataType> bindElementType(const Syntax& typeName)
         if (spellings.find(" " + name + " ") == std::string_view::npos) continue;
         return inDialect(name, type, typeName);
     }
-    return refusedAt(typeName.at, "the type " + upperCase(name),
-                     "Foreshard " + nameAdvice(name, known));
+    return withState(SqlState::kUndefinedObject,
+                     refusedAt(typeName.at, "the type " + upperCase(name),
+                               "Foreshard " + nameAdvice(name, known)));
 }
 
 DataType withArrayBounds(DataType element, const Syntax& typeName)

@@ -2,6 +2,7 @@
 
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/bind_call.h"
 
 namespace foreshard::sql::planner {
@@ -19,9 +20,10 @@ Result<CatalogEntry*> Catalog::find(const std::string& name, TextPosition at)
     std::vector<std::string> names;
     for (const CatalogEntry& entry : entries)
         names.push_back(entry.name);
-    return invalidAt(at, "unknown table '" + name + "': "
-                             + (names.empty() ? "declare it with CREATE TABLE"
-                                              : "the job " + nameAdvice(name, names)));
+    return withState(SqlState::kUndefinedTable,
+                     invalidAt(at, "unknown table '" + name + "': "
+                                       + (names.empty() ? "declare it with CREATE TABLE"
+                                                        : "the job " + nameAdvice(name, names))));
 }
 
 std::string Catalog::zoneOfTables() const

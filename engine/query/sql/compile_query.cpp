@@ -151,33 +151,30 @@ Status declareScope(const QueryScope& scope, Catalog& catalog)
     catalog.timeZone = scope.timeZone;
     for (const Output& table : scope.tables)
         catalog.entries.push_back({table.name, scanOfTable(table, catalog)});
-    for (const Tokens& tokens : scope.declarations) {
-        FS_TRY(const Syntax declaration, parseStatement(tokens, scope.dialect));
+    for (const Syntax& declaration : scope.declarations)
         FS_TRY_STATUS(bindStatement(declaration, catalog));
-    }
     return {};
 }
 
 }  // namespace
 }  // namespace planner
 
-Result<QueryPlan> compileQuery(planner::Tokens query, const QueryScope& scope)
+Result<QueryPlan> compileQuery(planner::Syntax select, const QueryScope& scope)
 {
     const CompileOptions options;
     planner::Catalog catalog{options};
     FS_TRY_STATUS(planner::declareScope(scope, catalog));
-    FS_TRY(planner::Syntax select, planner::parseStatement(std::move(query), scope.dialect));
     FS_TRY_STATUS(planner::checkWithoutLabels(select));
     return planner::planSelect(std::move(select), catalog);
 }
 
-Result<std::vector<DataType>> inferParameterTypes(planner::Tokens query, const QueryScope& scope,
+Result<std::vector<DataType>> inferParameterTypes(const planner::Syntax& select,
+                                                  const QueryScope& scope,
                                                   std::vector<DataType> declared)
 {
     const CompileOptions options;
     planner::Catalog catalog{options};
     FS_TRY_STATUS(planner::declareScope(scope, catalog));
-    FS_TRY(const planner::Syntax select, planner::parseStatement(std::move(query), scope.dialect));
     FS_TRY_STATUS(planner::checkWithoutLabels(select));
     planner::ParameterTypes parameters(std::move(declared));
     catalog.parameters = &parameters;

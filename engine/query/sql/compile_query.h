@@ -1,12 +1,12 @@
 #pragma once
 // Plans one SELECT over tables whose rows are all known, as opposed to a job over streams.
-#include "engine/query/sql/tokens.h"
+#include "engine/query/sql/syntax.h"
 
 namespace foreshard::sql {
 
 struct QueryScope {
     std::vector<Output> tables = {};
-    std::vector<planner::Tokens> declarations = {};  // CREATE VIEW and CREATE FUNCTION
+    std::vector<planner::Syntax> declarations = {};  // CREATE VIEW and CREATE FUNCTION
     std::string timeZone = {};
     SqlDialect dialect = SqlDialect::kDefault;
 };
@@ -22,9 +22,10 @@ struct QueryPlan {
 };
 
 // kInvalid or kUnsupported, with a position.
-Result<QueryPlan> compileQuery(planner::Tokens query, const QueryScope& scope);
+Result<QueryPlan> compileQuery(planner::Syntax select, const QueryScope& scope);
 // The types of $1, $2 ... Those of the kind kNull are inferred, unless no use suggests a type.
-Result<std::vector<DataType>> inferParameterTypes(planner::Tokens query, const QueryScope& scope,
+Result<std::vector<DataType>> inferParameterTypes(const planner::Syntax& select,
+                                                  const QueryScope& scope,
                                                   std::vector<DataType> declared);
 
 }  // namespace foreshard::sql

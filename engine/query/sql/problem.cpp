@@ -1,5 +1,7 @@
 #include "engine/query/sql/problem.h"
 
+#include "engine/query/pipeline/sql_state.h"
+
 #include <algorithm>
 
 namespace foreshard::sql::planner {
@@ -30,8 +32,9 @@ Error refusedAt(TextPosition at, const std::string& what, const std::string& adv
 Error tooLargeAt(TextPosition at, const std::string& what, std::size_t limit,
                  const std::string& units)
 {
-    return invalidAt(at, what + " has more than " + std::to_string(limit) + " " + units)
-        .withAdvice("shorten it or split it");
+    return withState(SqlState::kTooComplex,
+                     invalidAt(at, what + " has more than " + std::to_string(limit) + " " + units)
+                         .withAdvice("shorten it or split it"));
 }
 
 std::string lowerCase(std::string text)

@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/operators/aggregate_calls.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/collecting_calls.h"
 #include "engine/query/sql/decorrelate.h"
 #include "engine/query/sql/dialect_warnings.h"
@@ -317,9 +318,12 @@ Status QueryCalls::regroup(Scalar& value, TextPosition at) const
                          "use it in an outer query on the groups");
     if (isColumn(value)
         && (rows_.node->columns.contains(idOf(value)) || rowCalls_.isBeforeGroups(idOf(value))))
-        return invalidAt(
-            at, "column '" + catalog_.graph.describe(value)
-                    + "' is not grouped: add it to GROUP BY, or use an aggregate such as max()");
+        return withState(
+            SqlState::kGroupingError,
+            invalidAt(
+                at,
+                "column '" + catalog_.graph.describe(value)
+                    + "' is not grouped: add it to GROUP BY, or use an aggregate such as max()"));
     for (Scalar& argument : value.arguments)
         FS_TRY_STATUS(regroup(argument, at));
     return {};

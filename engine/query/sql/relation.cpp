@@ -1,6 +1,7 @@
 #include "engine/query/sql/relation.h"
 
 #include "engine/connectors/format/nearest_name.h"
+#include "engine/query/pipeline/sql_state.h"
 
 #include <algorithm>
 
@@ -21,9 +22,12 @@ Result<std::optional<ColumnId>> Relation::find(const std::string& table, const s
     for (const NamedColumn* const other : found)
         if (other->id != best.id
             && (best.name != name || other->name == name || other->table != best.table))
-            return invalidAt(
-                at, "column '" + name
-                        + "' is ambiguous: put its table's name before it, or rename one with AS");
+            return withState(
+                SqlState::kAmbiguousColumn,
+                invalidAt(
+                    at,
+                    "column '" + name
+                        + "' is ambiguous: put its table's name before it, or rename one with AS"));
     return std::optional(best.id);
 }
 
@@ -33,8 +37,9 @@ Result<std::size_t> Relation::placeOf(const Syntax& name, const std::string& own
     for (std::size_t i = 0; i < columns.size(); ++i)
         if (columns[i].id == id && !columns[i].merged && sameName(columns[i].name, name.text))
             return i;
-    return invalidAt(name.at, "unknown column '" + name.text + "': " + owner + " "
-                                  + nameAdvice(name.text, names()));
+    return withState(SqlState::kUndefinedColumn,
+                     invalidAt(name.at, "unknown column '" + name.text + "': " + owner + " "
+                                            + nameAdvice(name.text, names())));
 }
 
 bool Relation::hasTable(const std::string& table) const
@@ -54,9 +59,13 @@ Error Relation::missing(const std::string& table, const std::string& name, TextP
             tables.push_back(column.table);
     }
     if (known.empty() && !table.empty())
-        return invalidAt(at, "unknown table '" + table + "': FROM " + nameAdvice(table, tables));
-    return invalidAt(at, "unknown column '" + name + "': " + (table.empty() ? "the input" : table)
-                             + " " + nameAdvice(name, known));
+        return withState(
+            SqlState::kUndefinedTable,
+            invalidAt(at, "unknown table '" + table + "': FROM " + nameAdvice(table, tables)));
+    return withState(
+        SqlState::kUndefinedColumn,
+        invalidAt(at, "unknown column '" + name + "': " + (table.empty() ? "the input" : table)
+                          + " " + nameAdvice(name, known)));
 }
 
 Status Relation::rename(const Syntax& names)
@@ -75,7 +84,9 @@ Status Relation::checkUniqueNames(TextPosition at, bool ignoresCase) const
     std::set<std::string> seen;
     for (const NamedColumn& column : columns)
         if (!seen.insert(ignoresCase ? lowerCase(column.name) : column.name).second)
-            return invalidAt(at, "two columns are named '" + column.name + "': rename one");
+            return withState(
+                SqlState::kDuplicateColumn,
+                invalidAt(at, "two columns are named '" + column.name + "': rename one"));
     return {};
 }
 

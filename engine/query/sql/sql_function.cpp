@@ -5,6 +5,7 @@
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
@@ -150,8 +151,10 @@ Status SqlFunction::declare(const Syntax& statement, Catalog& catalog)
 Result<Scalar> SqlFunction::call(Scalars arguments, TextPosition at, const Catalog& catalog) const
 {
     if (arguments.size() != parameters_.size())
-        return invalidAt(at, name_ + "() has " + std::to_string(arguments.size())
-                                 + " arguments: give it " + std::to_string(parameters_.size()));
+        return withState(
+            SqlState::kUndefinedFunction,
+            invalidAt(at, name_ + "() has " + std::to_string(arguments.size())
+                              + " arguments: give it " + std::to_string(parameters_.size())));
     const Error tooLarge = tooLargeAt(at, "the call with its body", kCallTermsMax, "terms");
     Definitions values;
     for (Scalar& argument : arguments) {
@@ -162,8 +165,10 @@ Result<Scalar> SqlFunction::call(Scalars arguments, TextPosition at, const Catal
         const bool isDecimal = common && common->isExact() && type.kind == TypeKind::kDecimal;
         const bool isInterval = hasMonths(argument.type) && type.kind == TypeKind::kInterval;
         if (!isTextLiteral && !isDecimal && !isInterval && (!common || common->kind != type.kind))
-            return invalidAt(at, "argument " + std::to_string(i + 1) + " of " + name_ + "() is "
-                                     + typeText(argument.type) + ": cast it to " + typeText(type));
+            return withState(
+                SqlState::kUndefinedFunction,
+                invalidAt(at, "argument " + std::to_string(i + 1) + " of " + name_ + "() is "
+                                  + typeText(argument.type) + ": cast it to " + typeText(type)));
         if (termCount(argument) > kCallTermsMax) return tooLarge;
         FS_TRY(values[i], bindAssignment(catalog, at, std::move(argument), type));
     }

@@ -2,6 +2,7 @@
 
 #include "engine/common/model/password_text.h"
 #include "engine/connectors/format/nearest_name.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/dialect.h"
 #include "engine/query/sql/supported_syntax.h"
 
@@ -113,7 +114,8 @@ private:
             const std::size_t token = failed ? tokenOfCharacter(result.error->cursorpos) : 0;
             pg_query_free_parse_result(result);
             if (!failed) return text;
-            if (!text.ends_with("in FROM must have an alias")) return syntaxError(token, text);
+            if (!text.ends_with("in FROM must have an alias"))
+                return withState(SqlState::kSyntaxError, syntaxError(token, text));
             tokens_[closingToken(tokens_, token)].sql += " \"$" + std::to_string(aliases) + "\" ";
         }
         return tooLargeAt(tokens_[0].at, "the statement", kNestedOperationsMax, "subqueries");
@@ -261,8 +263,9 @@ private:
         if (const std::string name = calledName(out); name.starts_with('$') && name != "$sum"
                                                       && name != "$avg"
                                                       && !isRewrittenCall(name, token))
-            return refusedAt(out.at, "the function '" + name + "'",
-                             "see docs/reference/sql/functions.md");
+            return withState(SqlState::kUndefinedFunction,
+                             refusedAt(out.at, "the function '" + name + "'",
+                                       "see docs/reference/sql/functions.md"));
         // libpg_query 15 demands an alias, which runParser() supplies. Later versions do not.
         if (out.type == "RangeSubselect" && !out.has("alias")) {
             const Json alias = {{"aliasname", "$" + std::to_string(unnamedSubqueries_++)}};

@@ -1,5 +1,7 @@
 #include "engine/query/sql/tokens.h"
 
+#include "engine/query/pipeline/sql_state.h"
+
 #include <algorithm>
 
 namespace foreshard::sql::planner {
@@ -61,7 +63,9 @@ private:
         if (peek(2) == '+') return refusedAt(start, "a hint", "remove it");
         int open = 0;
         do {
-            if (done()) return invalidAt(start, "the comment does not end: close it with */");
+            if (done())
+                return withState(SqlState::kSyntaxError,
+                                 invalidAt(start, "the comment does not end: close it with */"));
             const int change = rest_.starts_with("/*") ? 1 : rest_.starts_with("*/") ? -1 : 0;
             open += change;
             take(change == 0 ? 1 : 2);
@@ -105,8 +109,9 @@ private:
         const char quote = peek(end++);
         for (; peek(end) != quote || peek(end + 1) == quote; ++end) {
             if (end >= rest_.size())
-                return invalidAt(at_,
-                                 std::string("the quote does not end: close it with ") + quote);
+                return withState(
+                    SqlState::kSyntaxError,
+                    invalidAt(at_, std::string("the quote does not end: close it with ") + quote));
             if (peek(end) == quote || (escapes && peek(end) == '\\')) ++end;
             token.text += peek(end);
         }
@@ -127,7 +132,8 @@ private:
         const std::string tag(rest_.substr(0, size));
         const std::size_t end = rest_.find(tag, size);
         if (end == std::string_view::npos)
-            return invalidAt(at_, "the quote does not end: close it with " + tag);
+            return withState(SqlState::kSyntaxError,
+                             invalidAt(at_, "the quote does not end: close it with " + tag));
         token.kind = Token::Kind::kString;
         token.text = take(end + size).substr(size, end - size);
         token.sql = inQuotes(token.text, '\'');

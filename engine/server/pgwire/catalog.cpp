@@ -98,11 +98,12 @@ const Catalog& systemCatalog()
     return kCatalog;
 }
 
-Status declareCatalog(const Tokens& query, const Settings& settings, sql::QueryScope& scope)
+Status declareCatalog(const Tokens& query, std::vector<Tokens> views, const Settings& settings,
+                      sql::QueryScope& scope)
 {
     std::set<std::string> used;
     addUsedNames(query, used);
-    for (const Tokens& declaration : scope.declarations)
+    for (const Tokens& declaration : views)
         addUsedNames(declaration, used);
     std::vector<Tokens> needed;
     for (const Tokens& declaration : allDeclarations()) {
@@ -112,7 +113,11 @@ Status declareCatalog(const Tokens& query, const Settings& settings, sql::QueryS
         needed.push_back(declaration);
     }
     FS_TRY_STATUS(splitStatements(sessionFunctions(used, settings), needed));
-    scope.declarations.insert(scope.declarations.begin(), needed.rbegin(), needed.rend());
+    views.insert(views.begin(), needed.rbegin(), needed.rend());
+    for (Tokens& declaration : views) {
+        FS_TRY(scope.declarations.emplace_back(),
+               sql::planner::parseStatement(std::move(declaration), scope.dialect));
+    }
     for (const sql::Output& table : systemTables())
         if (used.contains(table.name)) scope.tables.push_back(table);
     return {};

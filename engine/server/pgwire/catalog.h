@@ -16,8 +16,9 @@ Tokens rewriteForCatalog(const Tokens& query, const NameScope& scope);
 // The recursive query with which asyncpg describes array types. Its parameter must be an oid[].
 bool isTypeLookup(const Tokens& query);
 
-// Adds the system tables and declarations that a rewritten query and the scope's declarations need.
-// They may contain the settings and the current time.
-Status declareCatalog(const Tokens& query, const Settings& settings, sql::QueryScope& scope);
+// Adds the system tables and declarations that a rewritten query and the declarations of plain
+// views need. They may contain the settings and the current time.
+Status declareCatalog(const Tokens& query, std::vector<Tokens> views, const Settings& settings,
+                      sql::QueryScope& scope);
 
 }  // namespace foreshard::pg

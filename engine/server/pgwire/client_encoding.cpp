@@ -2,6 +2,7 @@
 
 #include "engine/connectors/format/utf8.h"
 #include "engine/query/pipeline/scalar/unicode_text.h"
+#include "engine/query/pipeline/sql_state.h"
 
 #include <array>
 #include <cctype>
@@ -106,9 +107,11 @@ Status ClientEncoding::encode(Bytes& text) const
     if (!encoder_) return {};
     Bytes converted;
     if (!appendConverted(converted, text, encoder_.get()).empty())
-        return Error{Errc::kInvalid,
-                     std::string("a value cannot be sent: ") + name_
-                         + " lacks one of its characters: set client_encoding to UTF8"};
+        return sql::withState(
+            sql::SqlState::kUntranslatable,
+            Error{Errc::kInvalid,
+                  std::string("a value cannot be sent: ") + name_
+                      + " lacks one of its characters: set client_encoding to UTF8"});
     text = std::move(converted);
     return {};
 }
@@ -129,8 +132,10 @@ Result<Bytes> ClientEncoding::decoded(BytesView text) const
     if (!decoder_) return Bytes(text);
     Bytes converted;
     if (appendConverted(converted, text, decoder_.get()).empty()) return converted;
-    return Error{Errc::kInvalid, std::string("a text cannot be read: it is not valid ") + name_
-                                     + ": check client_encoding"};
+    return sql::withState(
+        sql::SqlState::kInvalidEncoding,
+        Error{Errc::kInvalid, std::string("a text cannot be read: it is not valid ") + name_
+                                  + ": check client_encoding"});
 }
 
 }  // namespace foreshard::pg

@@ -1,6 +1,7 @@
 #include "engine/server/pgwire/commands.h"
 
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/server/pgwire/system_tables.h"
 
 namespace foreshard::pg {
@@ -62,6 +63,13 @@ Error refusalOf(const Token& verb)
                        "grant", "revoke", "refresh", "comment", "copy"}))
         return {Errc::kReadOnly, "cannot execute " + upperCase(verb.text)
                                      + ": the server is read-only: change the job or its input"};
+    if (!isAnyOf(verb, {"analyze", "analyse", "call", "checkpoint", "cluster", "do", "execute",
+                        "import", "listen", "load", "lock", "move", "notify", "prepare", "reassign",
+                        "reindex", "security", "vacuum"}))
+        return sql::withState(
+            sql::SqlState::kSyntaxError,
+            sql::planner::invalidAt(verb.at, "syntax error at '" + verb.text + "'")
+                .withAdvice("begin with SELECT, SUBSCRIBE, COPY, EXPLAIN, SET or SHOW"));
     return refusedAt(verb.at, "the statement " + upperCase(verb.text),
                      "use SELECT, SUBSCRIBE, COPY, EXPLAIN, SET or SHOW");
 }
@@ -215,8 +223,10 @@ Status Commands::show(Portal& portal) const
             rows.push_back({value});
     }
     if (!rows.empty()) return portal.rows.setRows(columns, pagesOfTexts(columns, rows));
-    return sql::planner::invalidAt(portal.tokens[1].at,
-                                   "unknown setting '" + name + "': list them with SHOW ALL");
+    return sql::withState(
+        sql::SqlState::kUndefinedObject,
+        sql::planner::invalidAt(portal.tokens[1].at,
+                                "unknown setting '" + name + "': list them with SHOW ALL"));
 }
 
 Status Commands::declare(const Tokens& words)

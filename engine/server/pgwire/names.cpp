@@ -1,6 +1,7 @@
 #include "engine/server/pgwire/names.h"
 
 #include "engine/connectors/format/nearest_name.h"
+#include "engine/query/pipeline/sql_state.h"
 
 namespace foreshard::pg {
 namespace {
@@ -104,12 +105,15 @@ Result<const Relation*> relationAt(const Tokens& tokens, std::size_t first, cons
     if (const Relation* const relation = scope.relationNamed(name.parts)) return relation;
     const TextPosition at = tokenAt(tokens, first).at;
     if (name.parts.empty())
-        return sql::planner::invalidAt(at, "syntax error: write the name of a table or view");
+        return sql::withState(
+            sql::SqlState::kSyntaxError,
+            sql::planner::invalidAt(at, "syntax error: write the name of a table or view"));
     std::string written;
     for (std::size_t i = first; i < name.end; ++i)
         written += tokens[i].text;
-    return sql::planner::invalidAt(at, "unknown table '" + written + "'")
-        .withAdvice(adviceOnRelation(name.parts, scope));
+    return sql::withState(sql::SqlState::kUndefinedTable,
+                          sql::planner::invalidAt(at, "unknown table '" + written + "'")
+                              .withAdvice(adviceOnRelation(name.parts, scope)));
 }
 
 std::vector<std::string> searchPathOf(std::string_view setting, const std::string& user)

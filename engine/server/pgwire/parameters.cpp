@@ -3,6 +3,7 @@
 #include "engine/connectors/format/utf8.h"
 #include "engine/query/pipeline/scalar/result_types.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/server/pgwire/values.h"
 
 #include <charconv>
@@ -22,8 +23,9 @@ std::size_t parameterIndex(const Token& token)
 
 Error noSuchParameter(const Token& token)
 {
-    return sql::planner::invalidAt(token.at,
-                                   "there is no parameter " + token.text + ": write its value");
+    return sql::withState(sql::SqlState::kUndefinedParameter,
+                          sql::planner::invalidAt(token.at, "there is no parameter " + token.text
+                                                                + ": write its value"));
 }
 
 bool isRowCount(const Tokens& tokens, std::size_t i)
@@ -99,7 +101,9 @@ Result<Tokens> withParameters(Tokens statement, const Parameters& parameters)
         const Parameter& parameter = parameters[parameterIndex(token)];
         token.text = parameter.value.value_or("null");
         if (!isUtf8(token.text) || token.text.find('\0') != std::string::npos)
-            return Error{Errc::kInvalid, "a parameter is not UTF-8 text: pass it as bytea"};
+            return sql::withState(
+                sql::SqlState::kInvalidEncoding,
+                Error{Errc::kInvalid, "a parameter is not UTF-8 text: pass it as bytea"});
         if (bytes += token.text.size(); bytes > kBoundBytesMax)
             return sql::planner::tooLargeAt(token.at, "the statement", kBoundBytesMax, "bytes");
         token.kind = parameter.value ? Token::Kind::kString : Token::Kind::kWord;

@@ -27,13 +27,14 @@ public:
 
     Result<PreparedQuery> prepare(const Tokens& query)
     {
-        FS_TRY(out_.tokens, resolve(query, nameScopeOf(context_.catalog, context_.settings), 0));
+        FS_TRY(Tokens tokens, resolve(query, nameScopeOf(context_.catalog, context_.settings), 0));
         out_.scope.timeZone = context_.settings.zoneName();
         out_.scope.dialect = context_.dialect;
         const std::size_t stored = out_.scope.tables.size();
-        FS_TRY_STATUS(declareCatalog(out_.tokens, context_.settings, out_.scope));
+        FS_TRY_STATUS(declareCatalog(tokens, std::move(views_), context_.settings, out_.scope));
         for (const sql::Output& table : std::span(out_.scope.tables).subspan(stored))
             out_.origins[table.name] = {table, false, table.name.substr(table.name.find('.') + 1)};
+        FS_TRY(out_.select, sql::planner::parseStatement(std::move(tokens), context_.dialect));
         return std::move(out_);
     }
 
@@ -80,13 +81,14 @@ private:
                onlyStatementOf("CREATE VIEW " + flatName(view) + list + " AS", at_));
         query[0].afterSpace = true;
         query.insert(query.begin(), head.begin(), head.end() - 1);
-        out_.scope.declarations.push_back(std::move(query));
+        views_.push_back(std::move(query));
         return {};
     }
 
     const QueryContext& context_;
     TextPosition at_;
     std::set<Oid> added_;
+    std::vector<Tokens> views_;
     PreparedQuery out_;
 };
 

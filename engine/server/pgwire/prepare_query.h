@@ -17,7 +17,7 @@ struct TableOrigin {
 };
 
 struct PreparedQuery {
-    Tokens tokens = {};
+    sql::planner::Syntax select = {};
     sql::QueryScope scope = {};
     std::map<std::string, TableOrigin> origins = {};  // by the names in the scope
 };

@@ -1,5 +1,7 @@
 #include "engine/server/pgwire/resolve_names.h"
 
+#include "engine/query/pipeline/sql_state.h"
+
 #include <map>
 #include <utility>
 
@@ -271,9 +273,10 @@ private:
             if (found.empty()) continue;
             if (found.size() > 1 && found[0]->relation != found[1]->relation
                 && !found[0]->keepsQualifier)
-                return sql::planner::invalidAt(in_[i].at,
-                                               "the table '" + parts[0] + "' is ambiguous")
-                    .withAdvice("put its schema before it, or rename one with AS");
+                return sql::withState(
+                    sql::SqlState::kAmbiguousAlias,
+                    sql::planner::invalidAt(in_[i].at, "the table '" + parts[0] + "' is ambiguous")
+                        .withAdvice("put its schema before it, or rename one with AS"));
             if (size == 1 && found[0]->keepsQualifier) break;
             addQualifier(*found[0], in_[dot - 1]);
             return dot;

@@ -115,11 +115,12 @@ Status Selects::inferParameters(const Tokens& query, Parameters& parameters)
     for (sql::DataType& type : types)
         if (context_.store.dialect() == sql::SqlDialect::kDefault) type.modifier = 0;
     if (handles(query)) {
-        FS_TRY(const PreparedQuery prepared, prepareQuery(query, queryContext()));
         // Some statements, such as INTERVAL $1, can be parsed only with their values.
-        if (auto found = sql::inferParameterTypes(prepared.tokens, prepared.scope, types);
-            found.ok())
-            types = std::move(found).value();
+        if (const Result<PreparedQuery> prepared = prepareQuery(query, queryContext());
+            prepared.ok())
+            if (auto found = sql::inferParameterTypes(prepared->select, prepared->scope, types);
+                found.ok())
+                types = std::move(found).value();
     }
     for (std::size_t i = 0; i < parameters.size(); ++i)
         if (!parameters[i].isDeclared)
@@ -146,7 +147,7 @@ Result<Selects::Planned> Selects::plan(const Tokens& statement)
                 query.begin() + static_cast<std::ptrdiff_t>(clause.end));
     FS_TRY(PreparedQuery prepared, prepareQuery(query, queryContext()));
     const auto compiled = std::make_shared<Compiled>();
-    FS_TRY(compiled->query, sql::BatchQuery::compile(std::move(prepared.tokens), prepared.scope));
+    FS_TRY(compiled->query, sql::BatchQuery::compile(std::move(prepared.select), prepared.scope));
     for (const sql::BatchQuery::Source& source : compiled->query.sources())
         compiled->origins.push_back(prepared.origins[source.table.name]);
     if (plans_.size() == kCachedPlansMax) plans_.clear();

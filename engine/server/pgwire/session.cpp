@@ -2,6 +2,7 @@
 
 #include "engine/connectors/format/utf8.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/server/pgwire/commands.h"
 #include "engine/server/pgwire/value_writer.h"
 #include "engine/server/pgwire/values.h"
@@ -19,7 +20,9 @@ constexpr std::int64_t kUnknownOid = 705;
 
 Result<std::vector<Tokens>> statementsOf(BytesView text)
 {
-    if (!isUtf8(text)) return Error{Errc::kInvalid, "the query is not UTF-8: convert it"};
+    if (!isUtf8(text))
+        return sql::withState(sql::SqlState::kInvalidEncoding,
+                              Error{Errc::kInvalid, "the query is not UTF-8: convert it"});
     std::vector<Tokens> statements;
     FS_TRY_STATUS(splitStatements(text, statements, true));
     if (statements.empty()) statements.emplace_back(1);
@@ -191,8 +194,11 @@ private:
         FS_TRY_STATUS(body.finish());
         FS_TRY(std::vector<Tokens> statements, statementsOf(text_));
         if (statements.size() > 1)
-            return sql::planner::invalidAt(
-                statements[1][0].at, "a prepared statement has several commands: send each alone");
+            return sql::withState(
+                sql::SqlState::kSyntaxError,
+                sql::planner::invalidAt(
+                    statements[1][0].at,
+                    "a prepared statement has several commands: send each alone"));
         prepared.tokens = std::move(statements[0]);
         FS_TRY_STATUS(commands_.addStatement(name, std::move(prepared)));
         wire_.send('1');
@@ -384,6 +390,7 @@ Status runSession(const SessionContext& context, const Settings& settings)
 
 const char* sqlStateOf(const Error& error)
 {
+    if (const auto code = sql::stateCodeOf(error)) return *code;
     switch (error.code) {
         case Errc::kInvalid:  // an error in the statement, or in the data
             return error.position.line > 0 ? "42000" : "22000";

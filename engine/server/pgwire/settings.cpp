@@ -2,6 +2,7 @@
 
 #include "engine/common/model/event_time.h"
 #include "engine/connectors/format/utf8.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/server/pgwire/words.h"
 
 #include <array>
@@ -129,7 +130,9 @@ Status Settings::set(const std::string& name, const std::string& value)
         if (span.find_first_not_of("0123456789") == std::string::npos) span += "ms";
         const auto ms = parseSpanMs(span);
         if (!ms || *ms < 0)
-            return Error{Errc::kInvalid, "statement_timeout is not a duration: write 500 or '5s'"};
+            return sql::withState(
+                sql::SqlState::kInvalidParameter,
+                Error{Errc::kInvalid, "statement_timeout is not a duration: write 500 or '5s'"});
         timeout_ = std::chrono::milliseconds(std::min<std::int64_t>(*ms, INT32_MAX));
     }
     values_[name] = value;

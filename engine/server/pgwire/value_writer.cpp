@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/server/pgwire/values.h"
 #include "engine/server/pgwire/wire.h"
 
@@ -123,9 +124,11 @@ Status ValueWriter::writeBinary(Bytes& out, const sql::Column& column) const
         // A database may have widened the column since the job was planned.
         if (column.type.kind == sql::TypeKind::kBigint && column.type.modifier != 0
             && !sql::fittedCell(column.cells[0], column.type))
-            return Error{Errc::kInvalid,
-                         "a number cannot be sent: it is too large for its column's type: cast it "
-                         "to BIGINT"};
+            return sql::withState(
+                sql::SqlState::kOutOfRange,
+                Error{Errc::kInvalid,
+                      "a number cannot be sent: it is too large for its column's type: cast it "
+                      "to BIGINT"});
         appendBinaryValue(out, column);
         return column.type.isString() && type.bytes < 0 ? settings_.encoding().encode(out)
                                                         : Status{};

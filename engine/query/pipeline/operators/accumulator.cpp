@@ -2,6 +2,7 @@
 
 #include "engine/query/operator/stored_sum.h"
 #include "engine/query/pipeline/scalar/value_order.h"
+#include "engine/query/pipeline/sql_state.h"
 
 #include <cmath>
 
@@ -241,7 +242,8 @@ void Accumulator::appendResult(Column& out, ValueContext& values) const
         if (value > kNullCell && value <= INT64_MAX)
             return out.cells.push_back(static_cast<std::int64_t>(value));
     }
-    values.errors.add(call_->function + " is out of range for " + nameOf(call_->type.kind));
+    values.errors.add(call_->function + " is out of range for " + nameOf(call_->type.kind),
+                      SqlState::kOutOfRange);
     out.appendNull();
 }
 

@@ -7,6 +7,7 @@
 #include "engine/query/pipeline/scalar/numeric_functions.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/sql_state.h"
 
 #include <charconv>
 
@@ -111,7 +112,8 @@ BytesView storedResult(KernelCall& c, BytesView written)
 {
     if (isNull(written) || isStoredAsWritten(c.out.type)) return written;
     if (appendStoredText(c.scratch, written, c.out.type)) return c.ofScratch();
-    return c.failText("is not a valid " + typeText(c.out.type), written);
+    return c.failText("is not a valid " + typeText(c.out.type), written,
+                      stateOfInvalid(c.out.type));
 }
 
 void castThroughText(KernelCall& c)
@@ -126,7 +128,7 @@ void castFromText(KernelCall& c)
         const BytesView text = writtenText(c);
         if (isNull(text)) return kNullCell;
         const auto cell = parseCell(text, c.out.type);
-        return cell ? *cell : c.fail(problem, text);
+        return cell ? *cell : c.fail(problem, text, stateOfInvalid(c.out.type));
     });
 }
 
@@ -154,7 +156,8 @@ void castToJson(KernelCall& c)
             if (const auto array = json::arrayOfLiteral(c.text(0)))
                 return literalArrayResult(c, *array, validator);
         const BytesView value = validator.valueOf(c.text(0));
-        return isNull(value) ? c.failText("is not valid JSON", c.text(0)) : storedResult(c, value);
+        return isNull(value) ? c.failText("is not valid JSON", c.text(0), SqlState::kInvalidText)
+                             : storedResult(c, value);
     });
 }
 

@@ -7,6 +7,7 @@
 #include "engine/query/pipeline/scalar/function_table.h"
 #include "engine/query/pipeline/scalar/json_view.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/sql_state.h"
 
 #include <algorithm>
 
@@ -90,9 +91,12 @@ Result<DataType> unify(const std::string& name, std::vector<Scalar*> values)
         const DataType own = isTextLiteral(*value) ? adaptedType(*value, type) : value->type;
         auto common = commonType(type, own);
         if (!common) {
-            return Error{Errc::kInvalid, name + " cannot combine " + typeText(type) + " and "
-                                             + typeText(value->type)
-                                             + ": convert one of them with CAST"};
+            return withState(isInternalFunction(name) && name != "case"
+                                 ? SqlState::kUndefinedFunction
+                                 : SqlState::kDatatypeMismatch,
+                             Error{Errc::kInvalid, name + " cannot combine " + typeText(type)
+                                                       + " and " + typeText(value->type)
+                                                       + ": convert one of them with CAST"});
         }
         // Two spellings of a value are equal if either side says so.
         for (const DataType side : {type, own})
@@ -159,7 +163,9 @@ Error noOverload(const std::string& name, const Scalars& arguments)
     std::string given;
     for (const Scalar& argument : arguments)
         given.append(given.empty() ? "" : ", ").append(nameOf(argument.type.kind));
-    return {Errc::kInvalid, name + " does not take (" + given + "): it takes " + accepted};
+    return withState(
+        SqlState::kUndefinedFunction,
+        {Errc::kInvalid, name + " does not take (" + given + "): it takes " + accepted});
 }
 
 DataType parameterType(const std::string& name, const Scalars& arguments, std::size_t i,
@@ -218,9 +224,10 @@ Result<Scalar> conditionalCall(const std::string& name, Scalars arguments)
             continue;
         }
         if (conversionCost(arguments[i], TypeKind::kBoolean) == kNoConversion) {
-            return Error{Errc::kInvalid, name + " takes BOOLEAN conditions, not "
-                                             + typeText(arguments[i].type)
-                                             + ": write a comparison"};
+            return withState(
+                SqlState::kDatatypeMismatch,
+                Error{Errc::kInvalid, name + " takes BOOLEAN conditions, not "
+                                          + typeText(arguments[i].type) + ": write a comparison"});
         }
         FS_TRY_STATUS(convert(arguments[i], {TypeKind::kBoolean}));
     }
@@ -404,17 +411,20 @@ Result<Scalar> makeCast(Scalar value, DataType type)
     if (castsElements(value.type, type))
         return castElements(std::move(value), type, [](Scalar element) { return element; });
     if (castKernel(value.type.kind, type.kind) == nullptr) {
-        return Error{Errc::kInvalid,
-                     "cannot cast " + typeText(value.type) + " to " + typeText(type)
-                         + ": convert it with a function, such as to_timestamp or extract"};
+        return withState(
+            SqlState::kCannotCoerce,
+            Error{Errc::kInvalid,
+                  "cannot cast " + typeText(value.type) + " to " + typeText(type)
+                      + ": convert it with a function, such as to_timestamp or extract"});
     }
     const bool mustFold = isTextLiteral(value);
     Scalars arguments;
     arguments.push_back(std::move(value));
     FS_TRY(Scalar cast, foldedCall("cast", type, std::move(arguments)));
     if (!mustFold || isLiteral(cast)) return cast;
-    return Error{Errc::kInvalid, scalarText(cast.arguments[0], {}) + " is not a valid "
-                                     + typeText(type) + ": " + literalAdvice(type.kind)};
+    return withState(stateOfInvalid(type),
+                     Error{Errc::kInvalid, scalarText(cast.arguments[0], {}) + " is not a valid "
+                                               + typeText(type) + ": " + literalAdvice(type.kind)});
 }
 
 Scalar inWholeMillis(Scalar value)

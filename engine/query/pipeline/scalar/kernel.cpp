@@ -1,10 +1,11 @@
 #include "engine/query/pipeline/scalar/kernel.h"
 
 #include "engine/connectors/format/readable.h"
+#include "engine/query/pipeline/sql_state.h"
 
 namespace foreshard::sql {
 
-std::int64_t KernelCall::fail(std::string_view problem, BytesView value)
+std::int64_t KernelCall::fail(std::string_view problem, BytesView value, SqlState state)
 {
     constexpr std::size_t kQuotedBytesMax = 60;
     std::string message;
@@ -14,18 +15,26 @@ std::int64_t KernelCall::fail(std::string_view problem, BytesView value)
         if (!isNull(value)) message += "'" + readable(value, kQuotedBytesMax) + "' ";
         message += problem;
     }
-    context.errors.add(message);
+    context.errors.add(message, state);
     scratch.clear();
     return kNullCell;
 }
 
-BytesView KernelCall::failText(std::string_view problem, BytesView value)
+BytesView KernelCall::failText(std::string_view problem, BytesView value, SqlState state)
 {
-    fail(problem, value);
+    fail(problem, value, state);
     return kNullText;
 }
 
-std::int64_t KernelCall::overflow() { return fail("the result is out of range"); }
+std::int64_t KernelCall::overflow()
+{
+    return fail("the result is out of range", kNullText, SqlState::kOutOfRange);
+}
+
+std::int64_t KernelCall::divisionByZero()
+{
+    return fail("division by zero", kNullText, SqlState::kDivisionByZero);
+}
 
 BytesView KernelCall::tooLong() { return failText("the text would grow by more than 1 MiB"); }
 
@@ -41,6 +50,11 @@ std::vector<std::uint8_t> KernelCall::nullRows() const
         }
     }
     return nulls;
+}
+
+SqlState stateOfInvalid(DataType type)
+{
+    return type.isTemporal() ? SqlState::kInvalidTime : SqlState::kInvalidText;
 }
 
 Column columnOfSize(DataType type, std::size_t rows)

@@ -50,9 +50,10 @@ struct KernelCall {
     std::int64_t micros(std::size_t i) const { return microsOfCell(cell(i), in[i].type); }
 
     // These count an error and return NULL.
-    std::int64_t fail(std::string_view problem, BytesView value = kNullText);
-    BytesView failText(std::string_view problem, BytesView value = kNullText);
+    std::int64_t fail(std::string_view problem, BytesView value = kNullText, SqlState state = {});
+    BytesView failText(std::string_view problem, BytesView value = kNullText, SqlState state = {});
     std::int64_t overflow();
+    std::int64_t divisionByZero();
     BytesView tooLong();
 
     // These turn a value into a result, and fail if it is out of range.
@@ -108,6 +109,8 @@ struct KernelCall {
 using Kernel = std::function<void(KernelCall&)>;
 
 // A column whose values are still to be set.
+// That of a text which is not a value of the type.
+SqlState stateOfInvalid(DataType type);
 Column columnOfSize(DataType type, std::size_t rows);
 
 }  // namespace foreshard::sql

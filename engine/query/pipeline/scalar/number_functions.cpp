@@ -8,8 +8,6 @@
 namespace foreshard::sql {
 namespace {
 
-std::int64_t divisionByZero(KernelCall& c) { return c.fail("division by zero"); }
-
 void addDigits(KernelCall& c)
 {
     c.forEachPair([&](auto a, auto b) { return exact::narrow(c, exact::Wide{a} + b); });
@@ -27,13 +25,13 @@ void multiplyDigits(KernelCall& c)
 
 void divideDigits(KernelCall& c)
 {
-    c.forEachPair([&](auto a, auto b) { return b == 0 ? divisionByZero(c) : a / b; });
+    c.forEachPair([&](auto a, auto b) { return b == 0 ? c.divisionByZero() : a / b; });
 }
 
 void remainderOfDigits(KernelCall& c)
 {
     c.forEachPair([&](auto a, auto b) -> std::int64_t {
-        if (b == 0) return divisionByZero(c);
+        if (b == 0) return c.divisionByZero();
         // Many processors divide 32 bits several times as fast.
         if ((a | b) >> 32 == 0)
             return static_cast<std::uint32_t>(a) % static_cast<std::uint32_t>(b);
@@ -139,10 +137,11 @@ void addDoubleArithmetic(FunctionTable& table)
     table.add("-(DOUBLE, DOUBLE) DOUBLE", combineDoubles<std::minus<>>);
     table.add("*(DOUBLE, DOUBLE) DOUBLE", combineDoubles<std::multiplies<>>);
     table.add("/(DOUBLE, DOUBLE) DOUBLE", [](KernelCall& c) {
-        return c.cell(1) == 0 ? divisionByZero(c) : c.ofDouble(c.number(0) / c.number(1));
+        return c.cell(1) == 0 ? c.divisionByZero() : c.ofDouble(c.number(0) / c.number(1));
     });
     table.add("% mod(DOUBLE, DOUBLE) DOUBLE", [](KernelCall& c) {
-        return c.cell(1) == 0 ? divisionByZero(c) : c.ofDouble(std::fmod(c.number(0), c.number(1)));
+        return c.cell(1) == 0 ? c.divisionByZero()
+                              : c.ofDouble(std::fmod(c.number(0), c.number(1)));
     });
     table.add("negate(DOUBLE) DOUBLE", [](KernelCall& c) { return c.ofDouble(-c.number(0)); });
     table.add("abs(DOUBLE) DOUBLE", mapDouble<std::fabs>);

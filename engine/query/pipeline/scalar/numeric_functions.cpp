@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/scalar/numeric_functions.h"
 
 #include "engine/query/pipeline/scalar/function_table.h"
+#include "engine/query/pipeline/sql_state.h"
 
 #include <algorithm>
 
@@ -13,7 +14,8 @@ Kernel numericOperator(Compute compute, bool divides = false)
     return [compute, divides](KernelCall& c) {
         c.forEachRow([&] {
             const Numeric right = numericAt(c.in[1], c.row);
-            if (divides && right.digits.sign() == 0) return c.failText("division by zero");
+            if (divides && right.digits.sign() == 0)
+                return c.failText("division by zero", kNullText, SqlState::kDivisionByZero);
             return numericResult(c, compute(numericAt(c.in[0], c.row), right));
         });
     };

@@ -7,6 +7,7 @@
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/time_fields.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/pipeline/sql_state.h"
 
 #include <charconv>
 
@@ -22,7 +23,9 @@ void fitToModifier(KernelCall& c)
     const auto fail = [&] {
         Bytes text;
         appendValueText(text, c.in[0], c.row);
-        c.context.errors.add("'" + readable(text) + "' is not a valid " + declaredTypeText(type));
+        c.context.errors.add(
+            "'" + readable(text) + "' is not a valid " + declaredTypeText(type),
+            type.kind == TypeKind::kText ? SqlState::kTextTooLong : SqlState::kOutOfRange);
     };
     const auto orNull = [&fail](auto fitted, auto null) {
         if (!fitted) fail();
@@ -132,7 +135,7 @@ Result<Kernel> preparePostgresTimeInput(const Scalar& call)
         c.function = "cast";
         c.forEachRow([&] {
             const std::optional<WrittenTime> time = readTime(c.text(0));
-            if (!time) return c.fail("is not a valid TIMESTAMP", c.text(0));
+            if (!time) return c.fail("is not a valid TIMESTAMP", c.text(0), SqlState::kInvalidTime);
             if (!c.has(1)) return c.ofTime(time->ms + writtenOffsetMs(c.text(0)), time->micros);
             return c.ofTime(time->local ? laterInstantOf(zone, time->ms) : time->ms, time->micros);
         });

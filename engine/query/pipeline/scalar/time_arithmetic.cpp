@@ -50,7 +50,7 @@ void addTimeArithmetic(FunctionTable& table)
         return exact::nearest(c, c.number(0) * intervalInResultUnit(c, 1));
     });
     table.add("/(INTERVAL, DOUBLE) INTERVAL", [](KernelCall& c) {
-        if (c.cell(1) == 0) return c.fail("division by zero");
+        if (c.cell(1) == 0) return c.divisionByZero();
         return exact::nearest(c, intervalInResultUnit(c, 0) / c.number(1));
     });
     table.add("+(TIMESTAMP, INTERVAL) TIMESTAMP", combineTimes<1>);

@@ -55,7 +55,7 @@ std::string planned(const std::string& query)
     const Settings settings = Settings::of({}).value();
     Result<PreparedQuery> prepared = prepareQuery(tokensOf(query), {catalog, views, settings});
     if (!prepared.ok()) return prepared.error().message;
-    const auto compiled = sql::BatchQuery::compile(prepared->tokens, prepared->scope);
+    const auto compiled = sql::BatchQuery::compile(prepared->select, prepared->scope);
     if (!compiled.ok()) return compiled.error().message;
     std::vector<std::string> names;
     for (const sql::Field& column : compiled->columns())
