@@ -222,6 +222,7 @@ struct Command {
     std::uint32_t partition = kNoPartition;
     // A machine that hears no leader may answer StatusCommand and MachineLogCommand itself.
     bool withoutLeader = false;
+    std::string job = {};  // one that a statement has created; empty: the deployed job
 };
 
 // Where one record (or the records of one key) may be or is.

@@ -198,6 +198,7 @@ FS_MESSAGE(Command)
     FS_DETAIL(protocol, Protocol);
     FS_DETAIL(partition, Partition);
     FS_DETAIL(withoutLeader, WithoutLeader);
+    FS_DETAIL(job, Job);
 }
 
 FS_DESCRIBE(LocateHit)

@@ -76,6 +76,7 @@ FS_DESCRIBE(TableSnapshot)
     FS_DETAIL(timeColumn, TimeColumn);
     FS_DETAIL(delayMs, DelayMs);
     FS_DETAIL(idleMs, IdleMs);
+    FS_DETAIL(settled, Settled);
 }
 
 FS_DESCRIBE(SourceSnapshot)

@@ -412,6 +412,7 @@ struct Command {
   protocol @29 :UInt32 = 1;
   partition @41 :UInt32 = 4294967295;
   withoutLeader @49 :Bool;
+  job @50 :Text;
 }
 
 struct HistoryCommand {
@@ -2233,6 +2234,7 @@ struct TableSnapshot {
   timeColumn @6 :Text;
   delayMs @7 :Int64;
   idleMs @8 :Int64;
+  settled @9 :UInt64;
 }
 
 struct BacktestStep {

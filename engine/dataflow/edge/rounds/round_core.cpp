@@ -285,6 +285,8 @@ bool RoundCore::close()
     return changed;
 }
 
+std::uint64_t RoundCore::ended() const { return oldestEnded(rules_, stages_, started_); }
+
 bool RoundCore::isIdle() const
 {
     const bool mayStart = progress_.rounds.mayEndRound() && !isAlone_;

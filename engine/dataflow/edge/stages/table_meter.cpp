@@ -34,6 +34,23 @@ TableMeter::TableMeter(const sql::Plan& plan, const StreamSchema& schema, const 
     }
 }
 
+void TableMeter::settle(const StageProgress& progress, std::uint64_t needed, std::uint64_t ended,
+                        const std::function<FrameNo(ShardId)>& appliedN)
+{
+    const auto recordsOf = [](const TableCounts& counts) {
+        return counts.accepted + counts.filtered + counts.rejected;
+    };
+    for (std::size_t i = 0; !unsettled_ && i < progress.tables.size(); ++i)
+        if (recordsOf(progress.tables[i]) != tables_.at(i).settled)
+            unsettled_ = {progress.tables, progress.shards, needed};
+    if (!unsettled_ || ended < unsettled_->round) return;
+    for (const auto& [id, shard] : unsettled_->shards)
+        if (progress.shards.contains(id) && appliedN(id) < shard.lastN) return;
+    for (std::size_t i = 0; i < unsettled_->counts.size(); ++i)
+        tables_.at(i).settled = recordsOf(unsettled_->counts[i]);
+    unsettled_.reset();
+}
+
 const std::vector<TableSnapshot>& TableMeter::measure(Instant now, std::vector<TableCounts> counts)
 {
     constexpr Nanos kRateWindow = 2s;

@@ -19,9 +19,20 @@ public:
     TableMeter(const sql::Plan& plan, const StreamSchema& schema, const TimeRules& rules);
 
     const std::vector<TableSnapshot>& measure(Instant now, std::vector<TableCounts> counts);
+    // Call this before measure(). `needed` is the round that holds the rows so far, and `ended` the
+    // newest one that has released its results. `appliedN` gives a shard's newest applied frame.
+    void settle(const StageProgress& progress, std::uint64_t needed, std::uint64_t ended,
+                const std::function<FrameNo(ShardId)>& appliedN);
 
 private:
+    struct Unsettled {
+        std::vector<TableCounts> counts;
+        ProgressByShard shards;
+        std::uint64_t round = 0;
+    };
+
     std::vector<TableSnapshot> tables_;
+    std::optional<Unsettled> unsettled_;
     std::deque<std::pair<Instant, std::vector<TableCounts>>> marks_;
 };
 
