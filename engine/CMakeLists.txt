@@ -16,7 +16,7 @@ set(FORESHARD_ENGINE_FOLDERS
         forecast/predict/capacity forecast/predict/torch forecast/predict/training forecast/warnings
     dataflow/delivery dataflow/edge dataflow/node dataflow/sharding dataflow/shuffle
     control
-    cluster/etcd cluster/history
+    cluster/etcd cluster/history cluster/jobs
     cluster/membership cluster/nodes cluster/overview cluster/partition/capacity
         cluster/partition/coordinator cluster/partition/cuts cluster/partition/log
         cluster/partition/producers cluster/partition/repair cluster/partition/savepoint

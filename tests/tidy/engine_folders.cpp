@@ -188,6 +188,8 @@ const FolderTable kCluster = {
     {"cluster/overview",
      {"common/wire", "storage/control_log", "control/view", "control/plans", "cluster/membership",
       "cluster/partition/coordinator"}},
+    {"cluster/jobs",
+     {"common/env", "storage/control_log", "cluster/overview", "cluster/partition/coordinator"}},
     {"cluster/history",
      {"common/wire", "storage/control_log", "storage/history", "cluster/overview",
       "cluster/partition/coordinator", "cluster/partition/savepoint"}},

@@ -25,9 +25,15 @@ constexpr std::size_t kActorBytesMax = 256;
 constexpr std::size_t kEventBytesMax = 1000;
 constexpr unsigned kSeqBitsPerTerm = 32;  // sequence numbers grow across leaders
 
-std::string clusterName(const Roster& roster)
+std::string nameOfScope(const CoordinatorScope& scope, const Roster& roster)
 {
-    return "cluster " + std::to_string(roster.cluster);
+    const std::string cluster = "cluster " + std::to_string(roster.cluster);
+    return scope.roster == nullptr ? cluster : "job " + std::to_string(roster.generation) + " of " + cluster;
+}
+
+std::uint64_t jobOf(const CoordinatorScope& scope)
+{
+    return scope.roster == nullptr ? JobLoads::kDeployedJob : scope.roster->generation;
 }
 
 Result<PartitionTable> storedTable(const ControlOptions& options, const Roster& roster)
@@ -113,13 +119,14 @@ Result<PartitionTable> storedPartitionTable(const ControlState& state)
 }
 
 Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options,
-                         PartitionTable table, std::uint32_t awaitedMachines)
+                         PartitionTable table, std::uint32_t awaitedMachines, CoordinatorScope scope)
     : env_(env),
       keeper_(keeper),
       options_(options),
+      scope_(std::move(scope)),
       view_(options.member->term(), std::move(table), keeper.self().name),
       core_(view_, awaitedMachines),
-      clients_(env, view_, clusterName(keeper.roster())),
+      clients_(env, view_, nameOfScope(scope_, roster())),
       machines_(env.strand, options, [this](Effects effects) { perform(std::move(effects)); }),
       running_(kCoordinatorTick),
       began_(env.strand.now()),
@@ -130,12 +137,12 @@ Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& op
 
 Result<std::unique_ptr<Coordinator>> Coordinator::start(Env env, RosterKeeper& keeper,
                                                         const ControlOptions& options,
-                                                        std::uint32_t awaitedMachines)
+                                                        std::uint32_t awaitedMachines, CoordinatorScope scope)
 {
     FS_CHECK(keeper.isReady());
-    FS_TRY(PartitionTable table, storedTable(options, keeper.roster()));
+    FS_TRY(PartitionTable table, storedTable(options, scope.roster ? *scope.roster : keeper.roster()));
     std::unique_ptr<Coordinator> made(
-        new Coordinator(env, keeper, options, std::move(table), awaitedMachines));
+        new Coordinator(env, keeper, options, std::move(table), awaitedMachines, std::move(scope)));
     Coordinator* const self = made.get();
     FS_TRY_STATUS(env.network.open(kCoordinator, env.strand,
                                    [self](const std::string& from, const SharedBytes& bytes) {
@@ -178,12 +185,13 @@ Coordinator::~Coordinator()
 {
     for (const char* door : {kCoordinator, "control", kOutsideDoor})
         env_.network.close(door);
+    scope_.loads->remove(jobOf(scope_));
 }
 
 void Coordinator::tick()
 {
     env_.strand.postAfter(kCoordinatorTick, lifetime_.guard([this] { tick(); }));
-    view_.tick(running_.tick(env_.strand.now()), keeper_.roster(), keeper_.machines(),
+    view_.tick(running_.tick(env_.strand.now()), roster(), keeper_.machines(),
                keeper_.slowdowns());
     for (const Say& event : view_.takeEvents())
         note(event);
@@ -204,8 +212,10 @@ void Coordinator::tick()
 
 void Coordinator::decide()
 {
-    if (hasJob(keeper_.roster(), view_.table()))
-        core_.decide(keeper_.roster().change.step == GenerationStep::kPreparing);
+    view_.others = scope_.loads->besides(jobOf(scope_));
+    if (hasJob(roster(), view_.table()))
+        core_.decide(roster().change.step == GenerationStep::kPreparing);
+    scope_.loads->publish(jobOf(scope_), core_.shares());
     commit();
 }
 
@@ -267,7 +277,7 @@ void Coordinator::fromAgent(const std::string& machine, const SharedBytes& bytes
     auto* const report = std::get_if<AgentReport>(&message->body);
     if (report == nullptr || report->generation != view_.table().generation) return;
     // The fence of a change of generation must hold, unless that change is abandoned.
-    const Roster& roster = keeper_.roster();
+    const Roster& roster = this->roster();
     if (roster.change.step == GenerationStep::kPreparing
         || roster.generation != report->generation) {
         for (WorkerReport& worker : report->workers)
@@ -314,7 +324,7 @@ void Coordinator::fromClient(const std::string& from, const char* door, const Sh
 Status Coordinator::authorize(const std::string& from, Command& command)
 {
     const std::optional<PeerKey> peer = provenKey(from);
-    command.actor = actorOf(command, peer, keeper_.roster());
+    command.actor = actorOf(command, peer, roster());
     if (onlyAsks(command)) return {};
     if (peer && peer->role != PeerRole::kOperator) {
         refused(command.actor + " sent a command that requires the operator role");
@@ -336,6 +346,10 @@ Status Coordinator::authorize(const std::string& from, Command& command)
 
 Status Coordinator::dispatch(const std::string& from, const Command& command)
 {
+    if (scope_.divert) {
+        FS_TRY(const bool diverted, scope_.divert(from, command));
+        if (diverted) return {};
+    }
     const CommandBody& body = command.body;
     const bool relayed = command.partition != kNoPartition;
     if (std::holds_alternative<SubscribeCommand>(body)
@@ -462,7 +476,7 @@ std::optional<ClusterSnapshot> Coordinator::snapshot()
     all.seq = ++snapshotSeq_;
     all.wallMs = env_.strand.wallNow();
     all.uptimeSeconds = toSeconds(env_.strand.now() - began_);
-    all.dataDirectory = clusterName(keeper_.roster());
+    all.dataDirectory = nameOfScope(scope_, roster());
     all.protocol = kProtocol;
     all.servesHistory = options_.onHistory != nullptr;
     all.refusedMessages += refusals_.count;

@@ -11,13 +11,23 @@
 
 namespace foreshard {
 
+// Which of the cluster's jobs a coordinator is for. All of it outlives the coordinator.
+struct CoordinatorScope {
+    JobLoads* loads = nullptr;
+    // Of a job that a statement has created. Null: the deployed job, with the keeper's roster.
+    const Roster* roster = nullptr;
+    // Of the deployed job. Sees each authorized command first, and takes those for other jobs.
+    std::function<Result<bool>(const std::string& client, const Command&)> divert = {};
+};
+
 class Coordinator {
 public:
     // Uses `member`, `machines`, `machineAdmin`, `balance`, `log` and `onHistory` of the options.
     // REQUIRES: keeper.isReady().
     static Result<std::unique_ptr<Coordinator>> start(Env env, RosterKeeper& keeper,
                                                       const ControlOptions& options,
-                                                      std::uint32_t awaitedMachines);
+                                                      std::uint32_t awaitedMachines,
+                                                      CoordinatorScope scope);
     // Call once, right after start(). `network` outlives this object.
     void serve(ServiceNetwork& network, const std::vector<MakeCoordinatorService>& services);
     ~Coordinator();
@@ -28,6 +38,10 @@ public:
     bool hasFailed() const { return failed_; }
     // For RosterKeeper::NodeRules.
     bool drain(const Machine& machine);
+    // For a command that another coordinator has authorized. The client gets the reply.
+    Status dispatch(const std::string& from, const Command& command);
+    // The same without a reply, for a command on machines.
+    void repeat(const Command& command) { static_cast<void>(core_.execute(command)); }
     void note(const Say& event);
     void audit(const std::string& text, const std::string& actor = {});
     void refused(const std::string& text);
@@ -36,7 +50,8 @@ public:
 
 private:
     Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options, PartitionTable table,
-                std::uint32_t awaitedMachines);
+                std::uint32_t awaitedMachines, CoordinatorScope scope);
+    const Roster& roster() const { return scope_.roster ? *scope_.roster : keeper_.roster(); }
     void tick();
     void decide();
     bool hasStatus() const;
@@ -47,13 +62,13 @@ private:
     void fromWorker(ServiceNetwork& network, const ServicePeer& from, const SharedBytes& bytes);
     void fromClient(const std::string& from, const char* door, const SharedBytes& bytes);
     Status authorize(const std::string& from, Command& command);
-    Status dispatch(const std::string& from, const Command& command);
     void perform(Effects effects);
     void record(const HistoryEvent& event);
 
     Env env_;
     RosterKeeper& keeper_;
     const ControlOptions& options_;
+    CoordinatorScope scope_;
     CoordinatorView view_;
     CoordinatorCore core_;
     ClientSessions clients_;

@@ -5,6 +5,7 @@
 // pause is not mistaken for the failure of other machines.
 #include "engine/cluster/membership/cluster_rules.h"
 #include "engine/cluster/membership/slowdown.h"
+#include "engine/cluster/partition/coordinator/job_loads.h"
 #include "engine/common/model/cluster.h"
 #include "engine/common/model/scaling/partition_table.h"
 #include "engine/control/view/effects.h"
@@ -81,6 +82,8 @@ public:
     const NodeSnapshot* guestNode(std::uint32_t partition, NodeId node) const;
     // Totals, partitions and one node for each machine that runs workers.
     ClusterSnapshot snapshot() const;
+
+    OtherJobs others = {};  // the coordinator sets them before each decision
 
 private:
     void setState(Host& host, NodeState state);

@@ -18,7 +18,7 @@ struct PartitionMachine::Parts {
                hooks()),
           env{outer.strand, outer.disk, door, outer.random},
           agent(env, options.self.name, workers, options.log),
-          router(outer.strand, door, options.self.name, agent, workers)
+          router(outer.strand, door, door, options.self.name, agent, workers)
     {
         control.balance = options.balance;
         control.log = options.log;
@@ -37,6 +37,7 @@ struct PartitionMachine::Parts {
     Agent agent;
     ServiceRouter router;
     ControlOptions control;
+    JobLoads loads;
     std::unique_ptr<RosterKeeper> keeper;
     std::unique_ptr<Coordinator> coordinator;
     std::optional<AuditLog> audit;  // while this machine leads without a coordinator
@@ -98,7 +99,7 @@ void PartitionMachine::Parts::followLeadership()
         return;
     }
     audit.reset();
-    auto started = Coordinator::start(env, *keeper, control, options.awaitedMachines);
+    auto started = Coordinator::start(env, *keeper, control, options.awaitedMachines, {&loads, nullptr, options.divert});
     if (!started.ok()) return warn("machine: " + started.error().message);
     coordinator = std::move(*started);
     coordinator->serve(router.services(), options.services);
@@ -159,7 +160,8 @@ RosterKeeper& PartitionMachine::attach(ReplicatedLog& log, RaftMember* raft,
     parts.control.member = &log;
     parts.keeper = std::make_unique<RosterKeeper>(parts.env.strand, log, std::move(keeper));
     const auto drain = [&parts](const Machine& machine) {
-        return !parts.coordinator || parts.coordinator->drain(machine);
+        const bool areOthersDrained = !parts.options.drainOtherJobs || parts.options.drainOtherJobs(machine);
+        return !parts.coordinator || (parts.coordinator->drain(machine) && areOthersDrained);
     };
     const auto isProvisioned = [&parts](const Machine& machine) {
         return parts.options.isProvisioned && parts.options.isProvisioned(machine);
@@ -186,6 +188,8 @@ void PartitionMachine::refused(const std::string& text) { parts_->refused(text);
 Agent& PartitionMachine::agent() { return parts_->agent; }
 
 MachineDoor& PartitionMachine::door() { return parts_->door; }
+
+JobLoads& PartitionMachine::loads() { return parts_->loads; }
 
 ServiceNetwork& PartitionMachine::services() { return parts_->router.services(); }
 

@@ -10,6 +10,7 @@
 #include "engine/cluster/membership/roster_keeper.h"
 #include "engine/cluster/partition/coordinator/agent.h"
 #include "engine/cluster/partition/coordinator/coordinator_service.h"
+#include "engine/cluster/partition/coordinator/job_loads.h"
 #include "engine/common/model/history.h"
 
 namespace foreshard {
@@ -39,6 +40,9 @@ public:
         std::function<bool(const Machine&)> isProvisioned = {};
         // Asked again and again while this machine leads without a coordinator; empty: it may.
         std::function<bool(RosterKeeper&)> mayCoordinate = {};
+        // For the jobs that statements have created. See CoordinatorScope and Coordinator::drain().
+        std::function<Result<bool>(const std::string& client, const Command&)> divert = {};
+        std::function<bool(const Machine&)> drainOtherJobs = {};
         std::uint32_t awaitedMachines = 0;  // see MachineWait
         // Of the node that serves an earlier leader; see MachineDoor.
         std::vector<OperatorMark> marks = {};
@@ -67,6 +71,7 @@ public:
     // To stop a machine: agent().drain(), agent().shutDown(), then RosterKeeper::handOver().
     Agent& agent();
     MachineDoor& door();
+    JobLoads& loads();
     // Of the machine itself.
     ServiceNetwork& services();
     // Takes what the ServiceNetwork of a worker sends.

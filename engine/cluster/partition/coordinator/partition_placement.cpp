@@ -37,6 +37,13 @@ PartitionPlacement::PartitionPlacement(const CoordinatorView& view, const Partit
                 machines_[guest.machine].load += node->predicted;
         }
     }
+    for (auto& [name, machine] : machines_) {
+        if (machine.load > 0) own_[name] = {machine.load, machine.partitions};
+        const auto other = view.others.shares.find(name);
+        if (other == view.others.shares.end()) continue;
+        machine.load += other->second.load;
+        machine.partitions += other->second.partitions;
+    }
 }
 
 PartitionPlacement::Fitness PartitionPlacement::fitness(const CoordinatorView& view,
@@ -46,7 +53,9 @@ PartitionPlacement::Fitness PartitionPlacement::fitness(const CoordinatorView& v
     if (view.isLost(machine)) return Fitness::kUnavailable;
     const CoordinatorView::Host& host = view.hosts().at(machine);
     if (host.state != NodeState::kUp || view.isLeaving(host)) return Fitness::kUnavailable;
-    if (std::ranges::count(table.cordoned, machine) > 0) return Fitness::kCordoned;
+    if (std::ranges::count(table.cordoned, machine) > 0
+        || std::ranges::count(view.others.cordoned, machine) > 0)
+        return Fitness::kCordoned;
     return view.now() < host.suspectUntil ? Fitness::kSuspect : Fitness::kHealthy;
 }
 
@@ -87,7 +96,7 @@ std::optional<PartitionPlacement::Move> PartitionPlacement::shareFor(
             std::pair(one.partitions, one.load) > std::pair(from->partitions, from->load);
         if (one.fitness <= Fitness::kSuspect && fuller && !one.movable.empty()) from = &one;
     }
-    if (from->partitions <= to.partitions + 1) return std::nullopt;
+    if (from->partitions <= to.partitions + 1 || from->movable.empty()) return std::nullopt;
     const auto gainOf = [&](std::uint32_t id) { return gain(id, *from, to); };
     return Move{std::ranges::max(from->movable, {}, gainOf), machine};
 }

@@ -29,6 +29,8 @@ public:
     std::string leastLoadedOf(Fitness worst,
                               const std::function<bool(const std::string&)>& passes) const;
     double loadOf(const std::string& machine) const { return machines_.at(machine).load; }
+    // Without the other jobs.
+    const MachineShares& ownShares() const { return own_; }
     // The next move that gives `machine` an equal number of partitions.
     std::optional<Move> shareFor(const std::string& machine) const;
     // The move that evens out the load most, if the gain is worth a pause.
@@ -46,6 +48,7 @@ private:
     double gain(std::uint32_t partition, const Candidate& from, const Candidate& to) const;
 
     std::vector<double> weights_;
+    MachineShares own_;
     std::map<std::string, Candidate> machines_;
 };
 

@@ -3,7 +3,7 @@
 // cluster. Every process has one. A message may be lost, late or doubled. Any thread may call.
 //
 // The sender's machine is proven. Only machines with the role control or predictor can send without
-// a partition, except to read views or deliver a log; a receiver that expects a partition's owner
+// a partition, except to read views or the catalog, to deliver a log, or within another job; a receiver that expects a partition's owner
 // compares the machine with the table.
 #include "engine/common/base/atomic_shared_ptr.h"
 #include "engine/common/env/env.h"
@@ -44,6 +44,10 @@ private:
 inline constexpr char kNodeService[] = "node";
 // ViewMessage, between any machine and the owners.
 inline constexpr char kViewService[] = "views";
+// The messages of the jobs that statements have created: engine/cluster/jobs/FORMAT.md.
+inline constexpr char kJobTrafficService[] = "job-traffic";
+inline constexpr char kCatalogOrderService[] = "catalog-orders";
+inline constexpr char kCatalogService[] = "catalog";
 // A CommandReply with a log, from any machine to the coordinator.
 inline constexpr char kLogReplyService[] = "log-reply";
 // GuestReport to the coordinator, and GuestWishes back.

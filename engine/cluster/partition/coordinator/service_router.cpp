@@ -5,9 +5,10 @@
 
 namespace foreshard {
 
-ServiceRouter::ServiceRouter(Strand& strand, MachineDoor& door, std::string machine,
+ServiceRouter::ServiceRouter(Strand& strand, Network& network, const MachineDoor& door, std::string machine,
                              const Agent& agent, PartitionWorkers& workers)
     : strand_(strand),
+      network_(network),
       door_(door),
       machine_(std::move(machine)),
       agent_(agent),
@@ -20,11 +21,11 @@ ServiceRouter::ServiceRouter(Strand& strand, MachineDoor& door, std::string mach
 {
 }
 
-ServiceRouter::~ServiceRouter() { door_.close(kRouter); }
+ServiceRouter::~ServiceRouter() { network_.close(kRouter); }
 
 Status ServiceRouter::start()
 {
-    return door_.open(kRouter, strand_, [this](const std::string& from, const SharedBytes& bytes) {
+    return network_.open(kRouter, strand_, [this](const std::string& from, const SharedBytes& bytes) {
         take(from.substr(from.find('/') + 1), bytes);
     });
 }
@@ -39,7 +40,7 @@ void ServiceRouter::route(std::uint32_t partition, Routed routed)
     if (routed.to.machine == machine_) return deliver(std::move(routed));
     if (door_.roster().dataFormat < kFirstFormatWithGuests) return;
     const std::string to = kRouter + routed.to.machine;
-    door_.send(kRouter + machine_, to, encodePartitionMessage({std::move(routed)}));
+    network_.send(kRouter + machine_, to, encodePartitionMessage({std::move(routed)}));
 }
 
 void ServiceRouter::take(const std::string& sender, const SharedBytes& bytes)
@@ -57,7 +58,8 @@ void ServiceRouter::take(const std::string& sender, const SharedBytes& bytes)
         routed->from.partition != kNoPartition
             ? mayWork
             : machine->is(MachineRole::kControl) || machine->is(MachineRole::kPredictor)
-                  || routed->service == kViewService || routed->service == kLogReplyService;
+                  || routed->service == kViewService || routed->service == kLogReplyService
+ || routed->service == kJobTrafficService || routed->service == kCatalogOrderService;
     routed->from.machine = sender;
     if (mayBe) deliver(std::move(*routed));
 }

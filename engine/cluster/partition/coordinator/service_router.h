@@ -10,7 +10,8 @@ namespace foreshard {
 
 class ServiceRouter {
 public:
-    ServiceRouter(Strand& strand, MachineDoor& door, std::string machine, const Agent& agent,
+    // `network` carries the messages of this job. `door` has the membership list.
+    ServiceRouter(Strand& strand, Network& network, const MachineDoor& door, std::string machine, const Agent& agent,
                   PartitionWorkers& workers);
     ~ServiceRouter();
     ServiceRouter(const ServiceRouter&) = delete;
@@ -27,7 +28,8 @@ private:
     void deliver(Routed routed);
 
     Strand& strand_;
-    MachineDoor& door_;
+    Network& network_;
+    const MachineDoor& door_;
     std::string machine_;
     const Agent& agent_;
     PartitionWorkers& workers_;

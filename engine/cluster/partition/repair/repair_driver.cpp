@@ -88,13 +88,13 @@ void RepairDriver::flush(Strand::Task done)
 
 void RepairDriver::tick()
 {
-    machine_.postAfter(kRepairTick, [this] { tick(); });
+    machine_.postAfter(kRepairTick, lifetime_.guard([this] { tick(); }));
     std::set<RepairRequest> requests = board_.takeRequests();
     if (std::exchange(isBusy_, true)) return;
     env_.strand.post([this, requests = std::move(requests), ends = board_.logEnds()] {
         storeEnds(ends);
         serve(requests, ends);
-        machine_.post([this] { isBusy_ = false; });
+        machine_.post(lifetime_.guard([this] { isBusy_ = false; }));
     });
 }
 
@@ -200,14 +200,14 @@ void RepairDriver::report(std::uint32_t partition, const char* what,
 {
     if (count.ok() && *count == 0) return;
     const std::string name = "partition " + std::to_string(partition);
-    machine_.post([this, name, what, count] {
+    machine_.post(lifetime_.guard([this, name, what, count] {
         if (!count.ok())
             return options_.log(LogLevel::kWarning, name + ": the repair of " + what
                                                         + " has failed: " + count.error().message);
         board_.repaired(name + ": the broker has lost acknowledged " + what + ": "
                             + std::to_string(*count) + " restored from the local copy",
                         machine_.now());
-    });
+    }));
 }
 
 }  // namespace foreshard

@@ -1,7 +1,7 @@
 #pragma once
 // RepairDriver answers the repair requests of all workers from this machine's local copies, also
 // for partitions that have moved away, and stores the known log ends. It connects to the broker
-// only for a repair. Call it on the machine's strand; it must outlive both strands' work.
+// only for a repair. Call it on the machine's strand; it must outlive the blocking strand's work.
 #include "engine/cluster/partition/coordinator/loss_board.h"
 #include "engine/common/base/log.h"
 #include "engine/common/env/broker_log.h"
@@ -66,6 +66,7 @@ private:
     std::map<RepairRequest, Attempts> attempts_;
     std::set<RepairRequest> rowChecks_;
     std::map<std::uint32_t, std::shared_ptr<Repository>> uploading_;  // by partition
+    Lifetime lifetime_;
 };
 
 }  // namespace foreshard

@@ -1,0 +1,165 @@
+#include "engine/cluster/jobs/job_catalog.h"
+
+#include "engine/common/model/scaling/field_codec.h"
+
+#include <algorithm>
+#include <set>
+
+namespace foreshard {
+
+inline auto fieldsOf(CatalogJob& v)
+{
+    return std::tie(v.generation, v.sinkStream, v.since, v.partitions, v.stages, v.settings, v.streams);
+}
+inline auto fieldsOf(CatalogObject& v)
+{
+    return std::tie(v.id, v.kind, v.schema, v.name, v.definition, v.options, v.reads, v.shape, v.stream, v.job);
+}
+inline auto fieldsOf(DroppedStorage& v) { return std::tie(v.stream, v.job); }
+inline auto fieldsOf(JobCatalog& v) { return std::tie(v.version, v.changes, v.objects, v.dropped); }
+
+namespace {
+
+constexpr std::size_t kRememberedChanges = 256;
+constexpr std::size_t kObjectsMax = 2000;
+
+std::string titleOf(const JobCatalog& catalog, const CatalogObject& object)
+{
+    return std::string(nameOf(object.kind)) + " \"" + catalog.fullName(object) + '"';
+}
+
+Error droppedMeanwhile()
+{
+    return Error{Errc::kBusy, "another session has dropped an object that the statement needs"}
+        .withAdvice("repeat the statement");
+}
+
+Status checkFreeName(const JobCatalog& catalog, const CatalogObject& object, const std::string& name)
+{
+    const CatalogObject* const same =
+        catalog.find(object.schema, name, object.kind == ObjectKind::kFunction);
+    if (same == nullptr) return {};
+    return Error{Errc::kInvalid, titleOf(catalog, *same) + " already exists"}.withAdvice(
+        "choose another name, or drop it first");
+}
+
+}  // namespace
+
+const CatalogObject* JobCatalog::find(ObjectId id) const
+{
+    const auto found = std::ranges::find(objects, id, &CatalogObject::id);
+    return found == objects.end() ? nullptr : &*found;
+}
+
+const CatalogObject* JobCatalog::find(ObjectId schema, const std::string& name, bool isFunction) const
+{
+    const auto found = std::ranges::find_if(objects, [&](const CatalogObject& one) {
+        return one.schema == schema && one.name == name
+               && (one.kind == ObjectKind::kFunction) == isFunction;
+    });
+    return found == objects.end() ? nullptr : &*found;
+}
+
+std::string JobCatalog::fullName(const CatalogObject& object) const
+{
+    const CatalogObject* const schema = find(object.schema);
+    return schema == nullptr ? object.name : schema->name + '.' + object.name;
+}
+
+std::vector<const CatalogObject*> JobCatalog::dependentsOf(ObjectId id) const
+{
+    std::set<ObjectId> needed{id};
+    const auto isNeeded = [&needed](ObjectId one) { return needed.contains(one); };
+    std::vector<const CatalogObject*> dependents;
+    for (const CatalogObject& object : objects) {
+        if (!isNeeded(object.schema) && std::ranges::none_of(object.reads, isNeeded)) continue;
+        needed.insert(object.id);
+        dependents.push_back(&object);
+    }
+    return dependents;
+}
+
+Status JobCatalog::add(CatalogObject object)
+{
+    FS_TRY_STATUS(checkFreeName(*this, object, object.name));
+    const auto isMissing = [this](ObjectId id) { return find(id) == nullptr; };
+    const bool hasSchema =
+        object.schema == 0 || object.schema == kPublicSchemaId || !isMissing(object.schema);
+    if (!hasSchema || !isMissing(object.id) || std::ranges::any_of(object.reads, isMissing))
+        return droppedMeanwhile();
+    for (const std::uint64_t stream : object.job.streams)
+        if (stream != 0 && std::ranges::count(objects, stream, &CatalogObject::stream) == 0)
+            return droppedMeanwhile();
+    const auto hasJob = [](const CatalogObject& one) { return one.job.generation != 0; };
+    if (objects.size() >= kObjectsMax
+        || (hasJob(object) && std::ranges::count_if(objects, hasJob) >= std::ptrdiff_t{kJobsMax}))
+        return Error{Errc::kBusy, "a cluster has at most " + std::to_string(kObjectsMax)
+                                      + " objects and " + std::to_string(kJobsMax) + " jobs"}
+            .withAdvice("drop some first");
+    objects.push_back(std::move(object));
+    return {};
+}
+
+Status JobCatalog::rename(ObjectId id, const std::string& name)
+{
+    const auto object = std::ranges::find(objects, id, &CatalogObject::id);
+    if (object == objects.end()) return droppedMeanwhile();
+    FS_TRY_STATUS(checkFreeName(*this, *object, name));
+    object->name = name;
+    return {};
+}
+
+Status JobCatalog::drop(ObjectId id, bool cascades)
+{
+    const CatalogObject* const object = find(id);
+    if (object == nullptr) return {};
+    std::set<ObjectId> ids{id};
+    for (const CatalogObject* const dependent : dependentsOf(id)) {
+        if (!cascades)
+            return Error{Errc::kInvalid, "cannot drop " + titleOf(*this, *object) + ": "
+                                             + titleOf(*this, *dependent) + " depends on it"}
+                .withAdvice("drop that first, or add CASCADE");
+        ids.insert(dependent->id);
+    }
+    for (CatalogObject& one : objects)
+        if (ids.contains(one.id)) discardStorage(one);
+    std::erase_if(objects, [&ids](const CatalogObject& one) { return ids.contains(one.id); });
+    return {};
+}
+
+void JobCatalog::discardStorage(CatalogObject& object)
+{
+    DroppedStorage storage{std::exchange(object.stream, 0), std::exchange(object.job, {})};
+    storage.job.settings.clear();
+    if (storage.stream != 0 || storage.job.generation != 0) dropped.push_back(std::move(storage));
+}
+
+void JobCatalog::advance(std::uint64_t change)
+{
+    ++version;
+    if (changes.size() >= kRememberedChanges) changes.erase(changes.begin());
+    changes.push_back(change);
+    for (CatalogObject& object : objects)
+        if (object.job.generation != 0 && object.job.since == 0) object.job.since = version;
+}
+
+Bytes encodeCatalog(JobCatalog catalog) { return encodeFields(std::move(catalog)); }
+
+Result<JobCatalog> decodeCatalog(BytesView bytes)
+{
+    return decodeFields<JobCatalog>(bytes).during("read the catalog");
+}
+
+Roster rosterOfJob(Roster cluster, const CatalogJob& job)
+{
+    cluster.settings = job.settings;
+    cluster.partitions = job.partitions;
+    cluster.generation = job.generation;
+    cluster.runStream = job.sinkStream;
+    cluster.runSchema.clear();
+    cluster.change = {};
+    cluster.localAck = cluster.runMigrated = cluster.awaitsJob = false;
+    return cluster;
+}
+
+}  // namespace foreshard

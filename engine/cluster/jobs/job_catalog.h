@@ -1,0 +1,95 @@
+#pragma once
+// JobCatalog lists the objects that statements have created in a cluster, and the jobs that compute
+// them. A plain value; see FORMAT.md. Pure.
+#include "engine/common/base/result.h"
+#include "engine/common/model/cluster.h"
+
+#include <memory>
+
+namespace foreshard {
+
+// Machines of earlier releases would ignore the catalog.
+inline constexpr std::uint32_t kFirstFormatWithCatalog = 5;
+
+using ObjectId = std::int64_t;  // also the oid that PostgreSQL clients see
+inline constexpr ObjectId kPublicSchemaId = 2200;
+
+// The catalog stores these numbers.
+enum class ObjectKind : std::uint8_t {
+    kSchema,
+    kTable,
+    kView,
+    kMaterializedView,
+    kSink,
+    kFunction
+};
+template <>
+inline constexpr std::array kNames<ObjectKind> = {"schema", "table", "view", "materialized view", "sink", "function"};
+
+struct CatalogJob {
+    std::uint64_t generation = 0;  // names its logs and checkpoints; 0: the object has no job
+    std::uint64_t sinkStream = 0;
+    std::uint64_t since = 0;  // the first version of the catalog that has the job
+    std::uint32_t partitions = 0;
+    std::uint32_t stages = 0;  // that may have shuffle logs
+    Bytes settings = {};       // as in Roster
+    std::vector<std::uint64_t> streams = {};  // of each source table; 0: the table has a connector
+};
+
+struct CatalogObject {
+    ObjectId id = 0;
+    ObjectKind kind = ObjectKind::kSchema;
+    ObjectId schema = 0;  // 0 for a schema
+    std::string name = {};
+    // A query, in which "#ID" names an object. Of a table or function: the text after its name.
+    std::string definition = {};
+    std::string options = {};  // of a job or its sink, without the parentheses
+    std::vector<ObjectId> reads = {};
+    Bytes shape = {};          // see encodeView()
+    std::uint64_t stream = 0;  // that has the rows of a table without a connector
+    CatalogJob job = {};
+};
+
+// What a dropped object has left in the broker and the repository.
+struct DroppedStorage {
+    std::uint64_t stream = 0;
+    CatalogJob job = {};  // without settings
+};
+
+struct JobCatalog {
+    static constexpr std::size_t kBytesMax = 2U << 20U;
+    static constexpr std::size_t kJobsMax = 200;
+
+    std::uint64_t version = 0;
+    // The ids of the newest changes, by which a client learns whether its change was committed.
+    std::vector<std::uint64_t> changes = {};
+    std::vector<CatalogObject> objects = {};  // each after those that it reads; without public
+    std::vector<DroppedStorage> dropped = {};
+
+    // Null if there is none.
+    const CatalogObject* find(ObjectId id) const;
+    // Tables, views and sinks share their names. Schemas have the schema 0.
+    const CatalogObject* find(ObjectId schema, const std::string& name, bool isFunction = false) const;
+    // With its schema, unless that is public.
+    std::string fullName(const CatalogObject& object) const;
+    // All that need the object, directly or not, in the order of `objects`.
+    std::vector<const CatalogObject*> dependentsOf(ObjectId id) const;
+
+    // After an error, these three leave the catalog unchanged.
+    Status add(CatalogObject object);
+    Status rename(ObjectId id, const std::string& name);
+    Status drop(ObjectId id, bool cascades);
+    // The storage is deleted some time after this version is committed.
+    void discardStorage(CatalogObject& object);
+    // Makes this draft the next version.
+    void advance(std::uint64_t change);
+};
+using SharedJobCatalog = std::shared_ptr<const JobCatalog>;
+
+Bytes encodeCatalog(JobCatalog catalog);
+Result<JobCatalog> decodeCatalog(BytesView bytes);
+
+// The cluster's membership list, with the job in place of the deployed one.
+Roster rosterOfJob(Roster cluster, const CatalogJob& job);
+
+}  // namespace foreshard

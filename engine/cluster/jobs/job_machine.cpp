@@ -1,0 +1,143 @@
+#include "engine/cluster/jobs/job_machine.h"
+
+#include "engine/cluster/overview/overview_service.h"
+
+namespace foreshard {
+
+// Carries the job's messages as those of one service of the cluster. Replies to clients go
+// directly through the machine's door.
+class JobMachine::Traffic final : public Network {
+public:
+    Traffic(PartitionMachine& machine, std::uint64_t generation)
+        : machine_(machine), generation_(generation)
+    {
+    }
+
+    Status open(const std::string& name, Strand& /*strand*/, Handler handler) override
+    {
+        handlers_[name] = std::move(handler);
+        return {};
+    }
+    void close(const std::string& name) override { handlers_.erase(name); }
+
+    void send(const std::string& from, const std::string& to, SharedBytes message) override
+    {
+        const bool isForMachine = to.starts_with(kAgent) || to.starts_with(kRouter);
+        if (!isForMachine && to != kCoordinator) return machine_.door().send(from, to, std::move(message));
+        // An empty machine name stands for the leader.
+        const std::size_t name = isForMachine ? to.find('/') + 1 : to.size();
+        machine_.services().send(
+            {to.substr(name)}, kJobTrafficService,
+            encodeFields(JobTraffic{generation_, to.substr(0, name), Bytes(BytesView(message))}));
+    }
+
+    void deliver(const Machine& sender, JobTraffic traffic)
+    {
+        const auto handler = handlers_.find(traffic.to);
+        if (handler == handlers_.end()) return;
+        const Handler handle = handler->second;
+        if (traffic.to == kCoordinator) handle(kAgent + sender.name, std::move(traffic.message));
+        else if (traffic.to == kRouter) handle(kRouter + sender.name, std::move(traffic.message));
+        // The agent ignores the tables of earlier terms.
+        else if (traffic.to == kAgent && sender.is(MachineRole::kControl))
+            handle(kCoordinator, std::move(traffic.message));
+    }
+
+private:
+    PartitionMachine& machine_;
+    std::uint64_t generation_;
+    std::map<std::string, Handler> handlers_;
+};
+
+// The blobs of one job. A coordinator proposes nothing else.
+class JobMachine::Log final : public ReplicatedLog {
+public:
+    Log(ReplicatedLog& shared, std::uint64_t generation)
+        : shared_(shared),
+          prefix_(Bytes(kJobBlobPrefix) + std::to_string(generation) + '/'),
+          state_(shared.state())
+    {
+        state_.blobs.clear();
+        for (const auto& [key, value] : shared.state().blobs)
+            if (key.starts_with(prefix_)) state_.blobs[key.substr(prefix_.size())] = value;
+    }
+
+    void propose(ControlChange change, LogIndex expectVersion, Done done) override
+    {
+        BlobWritten* const blob = std::get_if<BlobWritten>(&change);
+        FS_CHECK(blob != nullptr);
+        auto remember = [this, own = *blob, done = std::move(done)](const Result<Applied>& stored) {
+            if (stored.ok()) state_.blobs[own.key] = own.value;
+            if (stored.ok() && own.value.empty()) state_.blobs.erase(own.key);
+            done(stored);
+        };
+        blob->key.insert(0, prefix_);
+        shared_.propose(std::move(change), expectVersion, lifetime_.guard(std::move(remember)));
+    }
+
+    const ControlState& state() const override { return state_; }
+    // Entries are of interest only to the control of an engine.
+    void watch(std::function<void(const ControlEntry&)> /*watcher*/) override { FS_CHECK(false); }
+    RaftSnapshot view() const override { return shared_.view(); }
+    SingleControlLog& journal() override { return shared_.journal(); }
+    std::uint64_t term() const override { return shared_.term(); }
+    Status transferLeadership(std::uint32_t member) override
+    {
+        return shared_.transferLeadership(member);
+    }
+
+private:
+    ReplicatedLog& shared_;
+    std::string prefix_;
+    ControlState state_;
+    Lifetime lifetime_;
+};
+
+JobMachine::JobMachine(PartitionMachine& machine, const std::string& self, Roster roster,
+                       PartitionWorkers& workers, LogSink log)
+    : machine_(machine),
+      roster_(std::move(roster)),
+      traffic_(std::make_unique<Traffic>(machine, roster_.generation)),
+      env_{machine.env().strand, machine.env().disk, *traffic_, machine.env().random},
+      agent_(env_, self, workers, log),
+      router_(env_.strand, *traffic_, machine.door(), self, agent_, workers)
+{
+    control_.log = std::move(log);
+}
+
+JobMachine::~JobMachine() = default;
+
+Status JobMachine::start()
+{
+    FS_TRY_STATUS(router_.start());
+    return agent_.start(roster_.generation);
+}
+
+void JobMachine::receive(const Machine& sender, JobTraffic traffic)
+{
+    traffic_->deliver(sender, std::move(traffic));
+}
+
+void JobMachine::lead(const CoordinatorPort& leader)
+{
+    const Roster& cluster = leader.keeper.roster();
+    roster_.machines = cluster.machines;
+    roster_.dataFormat = cluster.dataFormat;
+    if (coordinator_ && !coordinator_->hasFailed()) return;
+    resign();
+    log_ = std::make_unique<Log>(leader.log, roster_.generation);
+    control_.member = log_.get();
+    control_.machines = [&keeper = leader.keeper] { return keeper.machines(); };
+    auto started = Coordinator::start(env_, leader.keeper, control_, 0, {&machine_.loads(), &roster_});
+    if (!started.ok()) return control_.log(LogLevel::kWarning, started.error().message);
+    coordinator_ = std::move(*started);
+    coordinator_->serve(router_.services(), {makeOverviewService, makeEventService});
+}
+
+void JobMachine::resign()
+{
+    coordinator_.reset();
+    log_.reset();
+}
+
+}  // namespace foreshard

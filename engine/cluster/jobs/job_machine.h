@@ -1,0 +1,51 @@
+#pragma once
+// JobMachine is one machine's part of a job that a statement has created: an agent, a router and,
+// while the machine leads, a coordinator. These are the deployed job's classes, with their own
+// addresses and their own keys in the control log. Lives on the machine's strand.
+#include "engine/cluster/jobs/catalog_messages.h"
+#include "engine/cluster/partition/coordinator/coordinator.h"
+#include "engine/cluster/partition/coordinator/partition_machine.h"
+#include "engine/cluster/partition/coordinator/service_router.h"
+
+namespace foreshard {
+
+// How the keys of a job's blobs begin.
+inline constexpr BytesView kJobBlobPrefix = "jobs/";
+
+class JobMachine {
+public:
+    // `roster` is from rosterOfJob(). `machine` and `workers` outlive this object.
+    JobMachine(PartitionMachine& machine, const std::string& self, Roster roster,
+               PartitionWorkers& workers, LogSink log);
+    ~JobMachine();
+    JobMachine(const JobMachine&) = delete;
+    JobMachine& operator=(const JobMachine&) = delete;
+
+    Status start();
+    // `sender` is proven.
+    void receive(const Machine& sender, JobTraffic traffic);
+    // Call this in every tick of the leader. `leader` is valid until resign().
+    void lead(const CoordinatorPort& leader);
+    void resign();
+
+    Agent& agent() { return agent_; }
+    ServiceRouter& router() { return router_; }
+    // Null unless this machine leads.
+    Coordinator* coordinator() { return coordinator_.get(); }
+
+private:
+    class Traffic;
+    class Log;
+
+    PartitionMachine& machine_;
+    Roster roster_;
+    std::unique_ptr<Traffic> traffic_;
+    Env env_;
+    Agent agent_;
+    ServiceRouter router_;
+    ControlOptions control_;
+    std::unique_ptr<Log> log_;
+    std::unique_ptr<Coordinator> coordinator_;
+};
+
+}  // namespace foreshard

@@ -1,0 +1,55 @@
+#pragma once
+// JobSet follows the leader's catalog on one machine, and connects the machine's JobMachines to the
+// cluster. While the machine leads, the set commits the catalog's versions and has every job
+// coordinated. Lives on the machine's strand.
+#include "engine/cluster/jobs/job_catalog.h"
+#include "engine/cluster/jobs/job_machine.h"
+
+namespace foreshard {
+
+class JobSet {
+public:
+    struct Options {
+        std::string self;
+        LogSink log;
+        // A newer version. The host then adds and removes jobs.
+        std::function<void(SharedJobCatalog)> onCatalog;
+        // The reply to CatalogOrder::listing.
+        std::function<void(std::uint64_t listing, std::vector<JobState>)> onListing;
+    };
+
+    explicit JobSet(Options options) : options_(std::move(options)) {}
+
+    void addTo(PartitionMachine::Options& machine);
+    // `machine` was made from those options, and is destroyed before this object. Remove all jobs
+    // before that.
+    void start(PartitionMachine& machine);
+
+    // `workers` outlives the job.
+    JobMachine& add(const CatalogJob& job, PartitionWorkers& workers, LogSink log);
+    void remove(std::uint64_t generation) { jobs_.erase(generation); }
+    // To the leader, which may never receive it.
+    void order(CatalogOrder order);
+    bool leads() const { return leader_ != nullptr; }
+
+private:
+    class Leader;
+
+    void tick();
+    const Machine* senderOf(const ServicePeer& from);
+    void takeNews(const ServicePeer& from, const SharedBytes& bytes);
+    void takeTraffic(const ServicePeer& from, const SharedBytes& bytes);
+    void adopt(BytesView encoded);
+    Result<bool> divert(const std::string& client, const Command& command);
+    bool drain(const Machine& machine);
+
+    Options options_;
+    PartitionMachine* machine_ = nullptr;
+    Leader* leader_ = nullptr;
+    SharedJobCatalog catalog_;  // null until a leader has answered
+    std::map<std::uint64_t, std::unique_ptr<JobMachine>> jobs_;  // by generation
+    std::vector<std::shared_ptr<void>> listeners_;
+    Lifetime lifetime_;
+};
+
+}  // namespace foreshard
