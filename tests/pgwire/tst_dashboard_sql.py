@@ -2,7 +2,9 @@
 
 The cases are in the folder dashboard_sql. An indented line continues the one before it.
 """
+import itertools
 import json
+import os
 import pathlib
 import random
 import re
@@ -20,7 +22,8 @@ VALUES = {
     "g TEXT": ["a", "b"], "k INT": [1, 2, 3, 5, 8], "n INT": [-2, 0, 1, 2, 3, 6],
     "d DECIMAL(9, 2)": [0, 0.5, -0.25, 12.75, -1234.5, 98765.43],
     "f FLOAT8": [0.1, -1.75, 2.5, 100, 12345.678], "p BOOLEAN": [True, False],
-    "s TEXT": ["", "a,b,,c", " Hello  World ", "Grüße 12 €34", "it's \\ \"x\"", "order", "abab_1"],
+    "s TEXT": ["", "a,b,,c", " Hello  World ", "Grüße 12 €34", "it's \\ \"x\"", "order",
+               "abab_1"],
     "t TIMESTAMP": TIMES, "u TIMESTAMPTZ": [time + "+01" for time in TIMES],
     "tags TEXT[]": [[], ["x"], ["x", None, "y z", "x"]], "sizes INT[]": [[], [3], [1, 2, None, 2]],
     "j JSONB": [{}, {"a": 1, "b": {"c": [1, "x", None]}}, {"a": "q\"ü", "b": None, "long": [2.5]},
@@ -89,9 +92,8 @@ class Dashboards(ServingTest):
         self.change_rows(range(0, ROWS, 3), deleted=[1, 7, 20])
         self.await_rows("SELECT count(*) FROM v", [(ROWS - 3,)])
 
-    def compare_queries(self, name):
-        """Jobs refuse the queries that begin with ?, or cannot keep their order."""
-        queries = cases(name)
+    def compare_queries(self, queries):
+        """One that begins with ? is only a client's query."""
         in_jobs = [query for query in queries if not query.startswith("?")]
         self.serve_views(in_jobs)
         for query in queries:
@@ -112,10 +114,11 @@ class Dashboards(ServingTest):
                 self.rows(query)
 
     def test_functions_that_return_rows(self):
-        self.compare_queries("row_functions")
-        self.assertEqual(self.rows("SELECT sum(g) FROM generate_series(%s, %s) g", "2", "4"), [(9,)])
-        self.assertEqual(self.rows("SELECT count(*) FROM generate_series(now() - INTERVAL '6 hours',"
-                                   " now(), '1 hour')"), [(7,)])
+        self.compare_queries(cases("row_functions"))
+        self.assertEqual(self.rows("SELECT sum(g) FROM generate_series(%s, %s) g", "2", "4"),
+                         [(9,)])
+        hours = "generate_series(now() - INTERVAL '6 hours', now(), '1 hour')"
+        self.assertEqual(self.rows(f"SELECT count(*) FROM {hours}"), [(7,)])
         self.assert_refused({
             "SELECT generate_series(1, 5, 0)": "the step is zero",
             "SELECT * FROM generate_series(1, 100000001)": "more than 100000000 values",
@@ -130,10 +133,48 @@ class Dashboards(ServingTest):
             "SELECT * FROM json_to_record('{}')": "needs its columns"})
 
     def test_row_values(self):
-        self.compare_queries("row_values")
+        self.compare_queries(cases("row_values"))
         self.assertEqual(self.rows("SELECT id FROM v WHERE (id, 0) < (%s, %s)", "1", "0"), [(0,)])
         self.assert_refused({"SELECT (1, 2) = (1, 2, 3)": "the same number",
                              "SELECT (1, 2) + (1, 2)": "apply it to their columns"})
+
+    def test_window_functions(self):
+        self.compare_queries(cases("windows"))
+        self.assert_refused({
+            "SELECT ntile(0) OVER () FROM v": "a constant of at least 1",
+            "SELECT nth_value(k) OVER () FROM v": "a constant of at least 1",
+            "SELECT ntile(2) FROM v": "add OVER",
+            "SELECT sum(k) OVER (GROUPS 1 PRECEDING) FROM v": "add ORDER BY",
+            "SELECT sum(k) OVER (w ORDER BY k) FROM v WINDOW w AS (ORDER BY n)": "that it lacks",
+            "SELECT sum(k) OVER w FROM v WINDOW w AS (w)": "unknown window"})
+
+    def test_every_kind_of_frame(self):
+        chance = random.Random(int(os.environ.get("FORESHARD_SEED", 1)))
+        bounds = ["UNBOUNDED PRECEDING", "{} PRECEDING", "CURRENT ROW", "{} FOLLOWING",
+                  "UNBOUNDED FOLLOWING"]
+        queries = []
+        for unit, start, end, excludes in itertools.product(
+                ["ROWS", "RANGE", "GROUPS"], range(4), range(1, 5), [False, True]):
+            if start > end:
+                continue
+            frame = f"{bounds[start]} AND {bounds[end]}".format(*chance.choices(range(4), k=2))
+            order = chance.choice(["k", "k DESC", "n NULLS FIRST"]) + ", id" * (unit == "ROWS")
+            excluded = f"EXCLUDE {chance.choice(['CURRENT ROW', 'GROUP', 'TIES'])}" * excludes
+            # Peers have no order among them, but they have the same sort key.
+            value = "id" if unit == "ROWS" else order[0]
+            queries.append("?" * (len(queries) % 16 != 15) + f"""SELECT id, count(*) OVER w AS a,
+                sum(id) OVER w AS b, min(s) OVER w AS c, first_value({value}) OVER w AS e,
+                last_value({value}) OVER w AS h, nth_value({value}, 3) OVER w AS i FROM v
+                WINDOW w AS (PARTITION BY g ORDER BY {order} {unit} BETWEEN {frame} {excluded})""")
+        self.compare_queries(queries)
+
+    def test_aggregates(self):
+        self.compare_queries(cases("aggregates"))
+        self.assert_refused({"SELECT corr(s, k) FROM v": "with two numbers",
+                             "SELECT mode(k) FROM v": "WITHIN GROUP",
+                             "SELECT bit_or(d) FROM v": "integer",
+                             "SELECT json_object_agg(g, k) FROM v": "a name is NULL",
+                             "SELECT rank(1, 2) WITHIN GROUP (ORDER BY k) FROM v": "one key for"})
 
 
 if __name__ == "__main__":

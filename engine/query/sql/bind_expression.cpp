@@ -6,10 +6,12 @@
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/sql_state.h"
+#include "engine/query/sql/array_query.h"
 #include "engine/query/sql/bind_call.h"
 #include "engine/query/sql/bind_nested.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_type.h"
+#include "engine/query/sql/derived_aggregates.h"
 #include "engine/query/sql/follow_clock.h"
 #include "engine/query/sql/job_zone.h"
 #include "engine/query/sql/parameter_types.h"
@@ -58,10 +60,8 @@ Error expressionTooLarge(TextPosition at)
 std::vector<std::string> allFunctionNames()
 {
     std::vector<std::string> names = functionNames();
-    for (std::string& name : aggregateNames())
-        names.push_back(std::move(name));
-    for (std::string& name : rowFunctionNames())
-        names.push_back(std::move(name));
+    for (const auto list : {aggregateNames, derivedAggregateNames, rowFunctionNames})
+        std::ranges::move(list(), std::back_inserter(names));
     names.insert(names.end(), {"lead", "proctime", "now", "current_watermark"});
     return names;
 }
@@ -311,7 +311,7 @@ Result<Scalar> ExpressionBinder::bindFunction(const Syntax& node)
         return unknownFunction(node.at, name);
     if (!isDeclared && isWindowBoundCall(name) && onCall_) return onCall_(node);
     if (!isDeclared && isRowFunction(name)) return onCall_ ? onCall_(node) : misplacedRowCall(node);
-    if (!isDeclared && (reductionOf(name) || name == "lead")) {
+    if (!isDeclared && (reductionOf(name) || name == "lead" || isDerivedAggregate(name))) {
         if (onCall_) return onCall_(node);
         return withState(
             SqlState::kGroupingError,
@@ -338,15 +338,15 @@ Result<Scalar> ExpressionBinder::bindSubquery(const Syntax& node)
 {
     using enum Subquery::Kind;
     const std::string& type = node["subLinkType"].text;
-    if (type == "ARRAY_SUBLINK") return refusedAt(node.at, "ARRAY(subquery)", "join the subquery");
+    const bool isArray = type == "ARRAY_SUBLINK";
     if (subqueries_ == nullptr)
         return refusedAt(node.at, "a subquery in this place", "select it in a subquery of FROM");
     for (const Subquery& earlier : *subqueries_)
         if (hasSameParts(*earlier.syntax, node)) return earlier.value;
-    Subquery subquery{.kind = type == "EXPR_SUBLINK"     ? kValue
-                              : type == "EXISTS_SUBLINK" ? kExists
-                              : type == "ANY_SUBLINK"    ? kAny
-                                                         : kAll,
+    Subquery subquery{.kind = isArray || type == "EXPR_SUBLINK" ? kValue
+                              : type == "EXISTS_SUBLINK"        ? kExists
+                              : type == "ANY_SUBLINK"           ? kAny
+                                                                : kAll,
                       .symbol = node.has("operName") ? node["operName"].items.back().text : "=",
                       .at = node.at,
                       .syntax = &node};
@@ -354,6 +354,7 @@ Result<Scalar> ExpressionBinder::bindSubquery(const Syntax& node)
         FS_TRY(subquery.operands, bindRow(node["testexpr"]));
     }
     FS_TRY(subquery.rows, bindCorrelated(rows_, catalog_, [&] {
+               if (isArray) return bindArrayQuery(node["subselect"], catalog_);
                return bindQuery(node["subselect"], catalog_, subquery.kind != kValue);
            }));
     const std::size_t width = subquery.kind == kValue ? 1 : subquery.operands.size();

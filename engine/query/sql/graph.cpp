@@ -98,6 +98,12 @@ Scalars BoundCall::expressions() const
     return all;
 }
 
+bool BoundCall::isLike(const BoundCall& other) const
+{
+    return other.function == function && other.arguments == arguments && other.filter == filter
+           && other.distinct == distinct && other.collects == collects && other.order == order;
+}
+
 ScanNode* scanBelow(Node* node)
 {
     while (!node->inputs.empty())

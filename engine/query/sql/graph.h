@@ -55,6 +55,8 @@ struct BoundCall {
 
     // The arguments, the filter and the sort keys.
     Scalars expressions() const;
+    // Whether both compute the same result.
+    bool isLike(const BoundCall& other) const;
 };
 
 // The window of OVER.

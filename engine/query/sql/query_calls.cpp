@@ -1,12 +1,11 @@
 #include "engine/query/sql/query_calls.h"
 
-#include "engine/common/model/cell.h"
 #include "engine/query/pipeline/operators/aggregate_calls.h"
-#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/collecting_calls.h"
 #include "engine/query/sql/decorrelate.h"
+#include "engine/query/sql/derived_aggregates.h"
 #include "engine/query/sql/dialect_warnings.h"
 #include "engine/query/sql/foreign_calls.h"
 #include "engine/query/sql/postgres_rules.h"
@@ -17,60 +16,9 @@
 namespace foreshard::sql::planner {
 namespace {
 
-// FRAMEOPTION_* of PostgreSQL's parsenodes.h
-constexpr int kFrameSpelling = 0x11;
-constexpr int kFrameRange = 0x2;
-constexpr int kFrameRows = 0x4;
-constexpr int kFromUnbounded = 0x20;
-constexpr int kFromCurrent = 0x200;
-constexpr int kToCurrent = 0x400;
-constexpr int kFromPreceding = 0x800;
-
 bool ignoresFrame(const std::string& function) { return reductionOf(function) >= Reduction::kLag; }
 
-// In cells of the sort key.
-Result<std::uint64_t> bindRange(const Syntax& window, Frame& frame, ExpressionBinder& binder)
-{
-    const Syntax& offset = window["startOffset"];
-    if (frame.order.size() != 1)
-        return invalidAt(window.at, "RANGE with an offset needs one sort key: correct ORDER BY");
-    Scalar& key = frame.order[0].value;
-    if (key.type.kind == TypeKind::kNumeric && key.type.scale <= ExactNumber::kScaleMax) {
-        FS_TRY(key, makeCast(key, {TypeKind::kDecimal, key.type.scale}));
-    }
-    if (hasMonths(key.type)) {
-        FS_TRY(key, makeCast(key, preciseType(TypeKind::kInterval)));
-    }
-    const DataType type = key.type;
-    std::int64_t cell = -1;
-    if (type.isTemporal()) {
-        FS_TRY(cell, binder.bindSpan(offset));
-        if (type.scale > 0) cell *= 1000;
-    } else if (type.kind == TypeKind::kBigint || type.kind == TypeKind::kDecimal) {
-        FS_TRY(const Scalar given, binder.bind(offset));
-        const bool fits = given.type.isExact() && given.type.scale <= type.scale
-                          && (type.kind == TypeKind::kDecimal || given.type.kind == type.kind);
-        FS_TRY(const Scalar cast, fits ? makeCast(given, type) : Scalar{});
-        if (isLiteral(cast)) cell = cast.cell;
-    } else {
-        return refusedAt(offset.at, std::string("RANGE with an offset on ") + nameOf(type.kind),
-                         "order by a time, an integer or a DECIMAL");
-    }
-    if (cell >= 0) return static_cast<std::uint64_t>(cell);
-    return invalidAt(offset.at,
-                     "this is not an offset for RANGE: write a constant of the sort "
-                     "key's type that is not negative");
-}
-
 }  // namespace
-
-BoundOrder orderOf(Scalar value, const Syntax& sortBy)
-{
-    const bool descending = sortBy["sortby_dir"].text == "SORTBY_DESC";
-    const std::string& nulls = sortBy["sortby_nulls"].text;
-    return {std::move(value), descending,
-            nulls == "SORTBY_NULLS_DEFAULT" ? descending : nulls == "SORTBY_NULLS_FIRST"};
-}
 
 ExpressionBinder QueryCalls::binder(bool allowsOver)
 {
@@ -178,21 +126,42 @@ Result<Scalar> QueryCalls::addCall(const Syntax& node, bool allowsOver)
     if (over && !allowsOver)
         return invalidAt(node.at, "OVER is not allowed here: compute it in a subquery");
     FS_TRY_STATUS(bindArguments(node, call));
-    if (!over && call.function == "lead")
-        return invalidAt(node.at, "lead is a window function: add OVER (...)");
-    if (catalog_.isPostgres())
-        FS_TRY_STATUS(located(node.at, convertAggregateInput(call, catalog_.timeZone)));
-    FS_TRY_STATUS(adaptCollectingCall(call, node.has("agg_within_group")));
-    if (!over) return recordInDialect(std::move(call), std::nullopt);
-    FS_TRY(Frame frame, bindFrame(node["over"]));
-    const bool shifts = (call.function == "lag" || call.function == "lead") && !call.distinct;
-    return shifts ? addShift(node, std::move(call), std::move(frame))
-                  : recordInDialect(std::move(call), frame);
+    const bool isWithinGroup = node.has("agg_within_group");
+    const bool needsWindow =
+        call.function == "lead" || call.function == "nth_value" || isRelativeRank(call.function);
+    if (!over && needsWindow && !isWithinGroup)
+        return invalidAt(node.at, call.function + " is a window function: add OVER (...)");
+    if (over && call.distinct)
+        return invalidAt(node.at,
+                         call.function + "(DISTINCT ...) with OVER is not supported: use GROUP BY");
+    std::optional<BoundWindow> window;
+    if (over) {
+        ExpressionBinder inner = binder(false);
+        FS_TRY(window, bindWindow(node["over"], windows_, inner, catalog_));
+    }
+    if (over && (call.function == "lag" || call.function == "lead"))
+        return addShift(node, std::move(call), window->directFrame().value_or(window->upToRow()));
+    return deriveAggregate(catalog_, std::move(call), isWithinGroup,
+                           [&](BoundCall part, bool isOrderedSet) {
+                               return recordInDialect(std::move(part), isOrderedSet, window);
+                           });
 }
 
-Result<Scalar> QueryCalls::recordInDialect(BoundCall call, const std::optional<Frame>& frame)
+Result<Scalar> QueryCalls::recordInDialect(BoundCall call, bool isWithinGroup,
+                                           const std::optional<BoundWindow>& window)
 {
-    const auto add = [&](BoundCall part) { return record(std::move(part), frame); };
+    const TextPosition at = call.at;
+    if (catalog_.isPostgres())
+        FS_TRY_STATUS(located(at, convertAggregateInput(call, catalog_.timeZone)));
+    FS_TRY_STATUS(adaptCollectingCall(call, isWithinGroup));
+    const auto add = [&](BoundCall part) -> Result<Scalar> {
+        if (!window) return record(std::move(part), std::nullopt);
+        const WindowCalls calls(catalog_.graph, frameJoins_, *window,
+                                std::bind_front(&QueryCalls::record, this), at);
+        FS_TRY(Scalar value, calls.add(std::move(part)));
+        results_.merge(frameJoins_.results());
+        return value;
+    };
     if (aggregatesMonths(call)) return aggregateWithMonths(std::move(call), add);
     return catalog_.isPostgres() ? postgresAggregate(std::move(call), add) : add(std::move(call));
 }
@@ -208,8 +177,7 @@ Result<Scalar> QueryCalls::addShift(const Syntax& node, BoundCall call, Frame fr
         if (frame.order.empty() || usesAny(frame.order[0].value, catalog_.arrivals))
             return refusedAt(node.at, "lead() in order of arrival",
                              "order by a column, or use lag()");
-        for (BoundOrder& key : frame.order)
-            key = {key.value, !key.descending, !key.nullsFirst};
+        frame.order = reversedOrder(std::move(frame.order));
     }
     FS_TRY(const std::int64_t offset,
            arguments.size() > 1 ? binder(false).bindCount(node["args"].items[1]) : 1);
@@ -235,50 +203,10 @@ Result<Scalar> QueryCalls::record(BoundCall call, std::optional<Frame> frame)
     std::vector<BoundCall>& calls =
         frame ? callsOver(std::move(*frame), call.function) : group_.calls;
     for (const BoundCall& other : calls)
-        if (other.function == call.function && other.arguments == call.arguments
-            && other.filter == call.filter && other.distinct == call.distinct
-            && other.collects == call.collects && other.order == call.order)
-            return catalog_.graph.column(other.result);
+        if (other.isLike(call)) return catalog_.graph.column(other.result);
     call.result = catalog_.graph.addColumn({standardAggregate(call.function), type});
     results_.insert(call.result);
     return catalog_.graph.column(calls.emplace_back(std::move(call)).result);
-}
-
-Result<Frame> QueryCalls::bindFrame(const Syntax& over)
-{
-    const Syntax* window = over.has("name") ? nullptr : &over;
-    for (const Syntax& declared : windows_.items)
-        if (sameName(declared["name"].text, over["name"].text)) window = &declared;
-    if (window == nullptr)
-        return invalidAt(
-            over.at, "unknown window '" + over["name"].text + "': define it in a WINDOW clause");
-    Frame frame;
-    ExpressionBinder inner = binder(false);
-    FS_TRY(frame.partition, inner.bindAll((*window)["partitionClause"]));
-    for (const Syntax& key : (*window)["orderClause"].items) {
-        FS_TRY(Scalar value, inner.bind(key["node"]));
-        FS_TRY(value, catalog_.isPostgres() ? postgresSortKey(value) : value);
-        frame.order.push_back(orderOf(std::move(value), key));
-    }
-    const int start = (std::stoi((*window)["frameOptions"].text) & ~kFrameSpelling) ^ kToCurrent;
-    if ((start & kToCurrent) != 0)
-        return refusedAt(window->at, "a frame that ends at PRECEDING or FOLLOWING",
-                         "end it at CURRENT ROW");
-    if (start == (kFrameRows | kFromPreceding)) {
-        FS_TRY(const std::int64_t count, inner.bindCount((*window)["startOffset"]));
-        frame.preceding = static_cast<std::uint64_t>(count);
-    } else if (start == (kFrameRows | kFromCurrent)) {
-        frame.preceding = 0;
-    } else if (start == (kFrameRange | kFromUnbounded)) {
-        frame.withPeers = true;
-    } else if (start == (kFrameRange | kFromPreceding)) {
-        frame.withPeers = true;
-        FS_TRY(frame.range, bindRange(*window, frame, inner));
-    } else if (start != (kFrameRows | kFromUnbounded)) {
-        return refusedAt(window->at, "a frame with GROUPS, EXCLUDE or only the current RANGE",
-                         "use ROWS or RANGE BETWEEN n PRECEDING AND CURRENT ROW");
-    }
-    return frame;
 }
 
 // Calls share a stage where their frames allow it.
@@ -373,7 +301,7 @@ Result<Node*> QueryCalls::buildGroups(TextPosition at)
 
 Subqueries QueryCalls::takeSubqueriesOnWindows()
 {
-    ColumnSet later;
+    ColumnSet later = frameJoins_.results();
     for (const OverNode& over : overs_)
         for (const BoundCall& call : over.calls)
             later.insert(call.result);
@@ -400,6 +328,8 @@ Result<Node*> QueryCalls::build(Scalars having, TextPosition at)
         FS_TRY_STATUS(regroupOver(over));
         node = graph.add(over, {node}, over.calls[0].at);
     }
+    FS_TRY_STATUS(frameJoins_.regroup([&](Scalar& value) { return regroup(value, at); }));
+    FS_TRY(node, frameJoins_.build(graph, node, at));
     FS_TRY(node, joinSubqueries(node, afterWindows, catalog_));
     FS_TRY_STATUS(rowCalls_.regroup(std::bind_front(&QueryCalls::regroup, this)));
     return rowCalls_.expand(graph, node, false);

@@ -4,6 +4,7 @@
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/grouping_sets.h"
 #include "engine/query/sql/listed_row_calls.h"
+#include "engine/query/sql/window_calls.h"
 
 namespace foreshard::sql::planner {
 
@@ -33,11 +34,12 @@ private:
     Result<Scalar> addShift(const Syntax& node, BoundCall call, Frame frame);
     // `frame`: of a window function.
     Result<Scalar> record(BoundCall call, std::optional<Frame> frame);
-    Result<Scalar> recordInDialect(BoundCall call, const std::optional<Frame>& frame);
+    Result<Scalar> recordInDialect(BoundCall call, bool isWithinGroup,
+                                   const std::optional<BoundWindow>& window);
     Result<Scalar> addGrouping(const Syntax& node);
     Result<Scalar> windowBoundOf(const Syntax& node);
     Status bindArguments(const Syntax& node, BoundCall& call);
-    Result<Frame> bindFrame(const Syntax& over);
+
     std::vector<BoundCall>& callsOver(Frame frame, const std::string& function);
     Status regroupOver(OverNode& over) const;
     Subqueries takeSubqueriesOnWindows();
@@ -51,11 +53,10 @@ private:
     std::optional<GroupWindow> window_;
     std::map<ColumnId, std::pair<Scalars, TextPosition>> groupings_;  // the calls of GROUPING()
     std::vector<OverNode> overs_;
+    FrameJoins frameJoins_;
     ListedRowCalls rowCalls_;
     Subqueries subqueries_;  // outside of aggregates and keys
     ColumnSet results_;      // of all calls
 };
-
-BoundOrder orderOf(Scalar value, const Syntax& sortBy);
 
 }  // namespace foreshard::sql::planner

@@ -41,7 +41,7 @@ constexpr auto kNodeForms = std::to_array<NodeForm>({
     {"Alias", "aliasname colnames"},
     {"ResTarget", "name val"},
     {"SortBy", "node sortby_dir sortby_nulls"},
-    {"WindowDef", "name partitionClause orderClause frameOptions startOffset endOffset"},
+    {"WindowDef", "name refname partitionClause orderClause frameOptions startOffset endOffset"},
     {"ColumnRef", "fields"},
     {"A_Const", "ival fval sval boolval isnull"},
     {"ParamRef", "number"},
@@ -99,7 +99,6 @@ constexpr auto kRefusals = std::to_array<Refusal>({
     {"returningList", "RETURNING"},
     {"func_variadic", "VARIADIC"},
     {"useOp", "ORDER BY with USING", "use ASC or DESC"},
-    {"refname", "a window that extends another", "write the whole window"},
 
     {"bsval", "a bit string", "write a decimal number"},
     {"inhRelations", "INHERITS", "list the columns"},

@@ -136,6 +136,7 @@ const FunctionTable& FunctionTable::builtIn()
         addPostgresFunctions(table);
         addCalendarIntervalFunctions(table);
         addSeriesFunctions(table);
+        addArrayEdits(table);
         return table;
     }();
     return kBuiltIn;

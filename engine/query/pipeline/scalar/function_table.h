@@ -60,6 +60,7 @@ void addTimeFunctions(FunctionTable& table);
 void addJsonFunctions(FunctionTable& table);
 void addContainerFunctions(FunctionTable& table);
 void addTypedArrayFunctions(FunctionTable& table);
+void addArrayEdits(FunctionTable& table);
 void addNumericFunctions(FunctionTable& table);
 void addTimeArithmetic(FunctionTable& table);
 void addByteFunctions(FunctionTable& table);
