@@ -138,6 +138,33 @@ class Dashboards(ServingTest):
         self.assert_refused({"SELECT (1, 2) = (1, 2, 3)": "the same number",
                              "SELECT (1, 2) + (1, 2)": "apply it to their columns"})
 
+    def test_recursion(self):
+        self.compare_queries(cases("recursion"))
+        start = "WITH RECURSIVE r(n) AS (SELECT 1 UNION ALL "
+        self.assertEqual(self.rows(f"{start} SELECT n + 1 FROM r WHERE n < %s) TABLE r", "2"),
+                         [(1,), (2,)])
+        chain = ", ".join(f"r{i + 1}(n) AS (TABLE r{i} UNION TABLE r{i + 1})" for i in range(33))
+        self.assert_refused({
+            f"{start} SELECT a.n FROM r a, r b) TABLE r": "only next reads it, once",
+            "WITH RECURSIVE r AS (TABLE r) TABLE r": "first UNION",
+            f"{start} SELECT n FROM r LIMIT 3) TABLE r": "move it to the query",
+            f"{start} SELECT n, n FROM r) TABLE r": "select the same number",
+            f"{start} SELECT n > 0 FROM r) TABLE r": "add a CAST",
+            "WITH RECURSIVE r(a) AS (SELECT ARRAY[1] UNION SELECT ARRAY[a] FROM r) TABLE r":
+                "change in each round",
+            f"SELECT ({start} SELECT k FROM r) SELECT max(n) FROM r) FROM v": "an outer query",
+            f"{start} (WITH RECURSIVE s(n) AS (TABLE r UNION TABLE s) TABLE s)) TABLE r":
+                "the one around it",
+            f"WITH RECURSIVE r0(n) AS (SELECT 1), {chain} TABLE r33": "more than 32 recursive",
+            f"{start} SELECT n * 1000 FROM r) TABLE r": "not a valid INT"})
+
+    def test_an_endless_recursion_ends_at_the_limits_of_its_query(self):
+        self.serve_views()
+        start = "WITH RECURSIVE r(s) AS (SELECT repeat('x', 100000) UNION ALL"
+        self.assert_fails("53200", f"{start} SELECT s FROM r, generate_series(1, 9)) TABLE r")
+        self.db.execute("SET statement_timeout = 50")
+        self.assert_fails("57014", f"{start} SELECT '' FROM r) TABLE r")
+
     def test_window_functions(self):
         self.compare_queries(cases("windows"))
         self.assert_refused({

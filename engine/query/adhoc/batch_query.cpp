@@ -1,5 +1,6 @@
 #include "engine/query/adhoc/batch_query.h"
 
+#include "engine/query/adhoc/recursive_rows.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
@@ -25,6 +26,14 @@ struct BatchQuery::Part {
     std::optional<CompiledStage> compiled;  // nothing for a PassOperator
     std::vector<Steps> inputs;
     Steps after;
+};
+
+struct BatchQuery::Loop {
+    std::string result;
+    std::string previous;
+    bool isDistinct = false;
+    BatchQuery first = {};
+    BatchQuery next = {};
 };
 
 namespace {
@@ -294,6 +303,17 @@ RowPages rowRange(const RowPages& pages, std::int64_t first, std::int64_t end)
     return range.take();
 }
 
+// Null if the source has no rows.
+const Output* tableNamed(const std::string& name, const QueryScope& scope,
+                         const std::vector<RecursivePlan>& recursions)
+{
+    for (const RecursivePlan& recursion : recursions)
+        for (const Output* const table : {&recursion.result, &recursion.previous})
+            if (table->name == name) return table;
+    const auto table = std::ranges::find(scope.tables, name, &Output::name);
+    return table == scope.tables.end() ? nullptr : &*table;
+}
+
 }  // namespace
 
 Result<BatchQuery> BatchQuery::compile(planner::Tokens query, const QueryScope& scope)
@@ -304,15 +324,35 @@ Result<BatchQuery> BatchQuery::compile(planner::Tokens query, const QueryScope& 
 
 Result<BatchQuery> BatchQuery::compile(planner::Syntax query, const QueryScope& scope)
 {
+    FS_TRY(QueryPlan planned, compileQuery(std::move(query), scope));
+    const std::vector<RecursivePlan> recursions = std::exchange(planned.recursions, {});
+    FS_TRY(BatchQuery made, ofPlan(std::move(planned), scope, recursions));
+    for (const RecursivePlan& recursion : recursions) {
+        Loop loop{recursion.result.name, recursion.previous.name, recursion.isDistinct};
+        for (const auto& [plan, part] :
+             {std::pair{&recursion.first, &loop.first}, {&recursion.next, &loop.next}}) {
+            FS_TRY(*part,
+                   ofPlan({.plan = *plan, .orderedEnums = made.orderedEnums()}, scope, recursions));
+            made.sources_.insert(made.sources_.end(), part->sources_.begin(), part->sources_.end());
+        }
+        made.loops_.push_back(std::make_shared<const Loop>(std::move(loop)));
+    }
+    return made;
+}
+
+Result<BatchQuery> BatchQuery::ofPlan(QueryPlan query, const QueryScope& scope,
+                                      const std::vector<RecursivePlan>& recursions)
+{
     BatchQuery made;
-    FS_TRY(made.query_, compileQuery(std::move(query), scope));
+    made.query_ = std::move(query);
     made.columns_ = made.plan().outputs[0].columns;
     made.columns_.resize(made.query_.shownColumns);
     for (const SourceTable& read : made.plan().sources) {
         Source& source = made.sources_.emplace_back();
-        const auto table = std::ranges::find(scope.tables, read.name, &Output::name);
-        if (table == scope.tables.end()) continue;
+        const Output* const table = tableNamed(read.name, scope, recursions);
+        if (table == nullptr) continue;
         source = {*table, wantedKeys(made.plan(), made.sources_.size() - 1, *table)};
+        if (table != tableNamed(read.name, scope, {})) source.table.name.clear();
         for (const Field& field : read.columns) {
             const auto column = std::ranges::find(table->columns, field.name, &Field::name);
             FS_CHECK(column != table->columns.end());
@@ -328,6 +368,38 @@ Result<BatchQuery> BatchQuery::compile(planner::Syntax query, const QueryScope& 
 
 Result<RowPages> BatchQuery::run(std::vector<RowPages> tables, const Watch& watch) const
 {
+    ComputedTables computed;
+    std::size_t heldBytes = 0;
+    std::size_t loopBytes = 0;
+    const Watch watchAll = [&](std::size_t bytes) { return watch(heldBytes + loopBytes + bytes); };
+    auto rest = tables.begin() + std::ssize(plan().sources);
+    const auto takeTablesOf = [&rest](const BatchQuery& part) {
+        rest += std::ssize(part.sources_);
+        return std::vector(rest - std::ssize(part.sources_), rest);
+    };
+    for (const auto& loop : loops_) {
+        FS_TRY(RowPages first, loop->first.runPlan(takeTablesOf(loop->first), computed, watchAll));
+        const std::vector<RowPages> read = takeTablesOf(loop->next);
+        const auto next = [&](const RowPages& added, std::size_t bytes) -> Result<RowPages> {
+            loopBytes = bytes;
+            FS_TRY_STATUS(watchAll(0));
+            computed[loop->previous] = added;
+            return loop->next.runPlan(read, computed, watchAll);
+        };
+        FS_TRY(computed[loop->result], recursiveRows(std::move(first), loop->isDistinct, next));
+        computed.erase(loop->previous);
+        heldBytes += sizeOf(computed[loop->result]);
+        loopBytes = 0;
+    }
+    return runPlan(std::move(tables), computed, watchAll);
+}
+
+Result<RowPages> BatchQuery::runPlan(std::vector<RowPages> tables, const ComputedTables& computed,
+                                     const Watch& watch) const
+{
+    for (std::size_t i = 0; i < plan().sources.size(); ++i)
+        if (const auto found = computed.find(plan().sources[i].name); found != computed.end())
+            tables[i] = found->second;
     Execution execution(*this, std::move(tables), watch);
     const Output& result = plan().outputs[0];
     const std::int64_t end = query_.offset + query_.limit;

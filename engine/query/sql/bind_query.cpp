@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/postgres_rules.h"
 #include "engine/query/sql/query_calls.h"
+#include "engine/query/sql/recursion.h"
 #include "engine/query/sql/row_functions.h"
 
 #include <algorithm>
@@ -26,6 +27,7 @@ std::string impliedName(const Syntax& node, const Relation& rows)
     if (node.type == "A_Indirection" && isRowFunction(calledName(node["arg"])))
         return node["indirection"].items.back().text;
     if (node["subLinkType"].text == "EXISTS_SUBLINK") return "exists";
+    if (node["subLinkType"].text == "ARRAY_SUBLINK") return "array";
     if (node["subLinkType"].text == "EXPR_SUBLINK" && node["subselect"].has("targetList")) {
         const Syntax& target = node["subselect"]["targetList"].items[0];
         return target.has("name") ? target["name"].text : impliedName(target["val"], rows);
@@ -336,6 +338,9 @@ Result<Relation> bindCorrelated(const Relation& outer, Catalog& catalog,
 
 Status bindWith(const Syntax& with, Catalog& catalog)
 {
+    if (with.has("recursive") && catalog.recursions == nullptr)
+        return refusedAt(with.at, "WITH RECURSIVE",
+                         "write one join for each level of a job, or run it as a client's query");
     std::set<std::string> names;
     for (const Syntax& query : with["ctes"].items) {
         const std::string& name = query["ctename"].text;
@@ -343,7 +348,9 @@ Status bindWith(const Syntax& with, Catalog& catalog)
             return invalidAt(query.at, "WITH defines '" + name + "' twice: rename one");
         if (query["ctequery"].type != "SelectStmt")
             return refusedAt(query.at, "INSERT inside WITH", "make it a statement of its own");
-        FS_TRY(Relation rows, bindQuery(query["ctequery"], catalog));
+        FS_TRY(Relation rows, with.has("recursive") && readsItself(query)
+                                  ? bindRecursion(query, catalog)
+                                  : bindQuery(query["ctequery"], catalog));
         FS_TRY_STATUS(rows.rename(query["aliascolnames"]));
         catalog.entries.push_back({name, std::move(rows)});
     }

@@ -8,6 +8,7 @@
 namespace foreshard::sql::planner {
 
 class ParameterTypes;
+struct Recursion;
 
 // A table, a view or a query of WITH.
 struct CatalogEntry {
@@ -28,7 +29,8 @@ struct Catalog {
     std::vector<const Relation*> outerRows = {};  // of the enclosing queries; the nearest is last
     std::map<std::string, std::shared_ptr<const SqlFunction>> functions = {};
     SqlDialect dialect = SqlDialect::kDefault;
-    ParameterTypes* parameters = nullptr;  // only while their types are inferred
+    ParameterTypes* parameters = nullptr;          // only while their types are inferred
+    std::vector<Recursion>* recursions = nullptr;  // null in a job, which has none
 
     bool isPostgres() const { return dialect == SqlDialect::kPostgres; }
     // See CompileOptions::warn.

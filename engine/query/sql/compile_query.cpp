@@ -1,11 +1,13 @@
 #include "engine/query/sql/compile_query.h"
 
+#include "engine/query/sql/array_query.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_statement.h"
 #include "engine/query/sql/follow_clock.h"
 #include "engine/query/sql/foreign_comparisons.h"
 #include "engine/query/sql/parameter_types.h"
+#include "engine/query/sql/recursion.h"
 
 #include <algorithm>
 
@@ -73,25 +75,6 @@ Status takeLimits(Syntax& select, Catalog& catalog, QueryPlan& query)
     return {};
 }
 
-// Appends the sort keys that the select list lacks.
-Result<Relation> bindWithSortKeys(Syntax& select, Catalog& catalog, QueryPlan& query)
-{
-    FS_TRY(Relation rows, bindQuery(select, catalog));
-    query.shownColumns = rows.columns.size();
-    while (!rows.order.isComplete) {
-        const std::size_t found = rows.order.keys.size();
-        Syntax key = select["sortClause"].items.at(found)["node"];
-        const Error refusal = refusedAt(key.at, "this sort key", "add it to the select list");
-        const auto targets = std::ranges::find(select.items, "targetList", &Syntax::field);
-        if (targets == select.items.end()) return refusal;
-        key.field = "val";
-        targets->items.push_back({"ResTarget", "", "", key.at, {key, {"", "name", "$order"}}});
-        FS_TRY(rows, bindQuery(select, catalog));
-        if (rows.order.keys.size() <= found) return refusal;
-    }
-    return rows;
-}
-
 Status addResult(const Relation& rows, TextPosition at, Catalog& catalog)
 {
     Root root{{.name = "result", .columns = {}, .order = rows.order.keys}, nullptr, {}, at};
@@ -106,31 +89,76 @@ Status addResult(const Relation& rows, TextPosition at, Catalog& catalog)
     return {};
 }
 
+// Plans the graph's only root. The passes change the nodes, so with recursions they get a copy.
+Result<Plan> planRoot(Catalog& catalog, QueryPlan& query)
+{
+    const TextPosition at = catalog.graph.roots[0].at;
+    const auto isScan = [](const Node* node) {
+        return std::holds_alternative<ScanNode>(node->operation);
+    };
+    // A plan needs a source, even for constants.
+    if (std::ranges::none_of(catalog.graph.sorted(), isScan)) {
+        const Output empty{"$empty", {{"unused", {TypeKind::kBoolean}}}};
+        FS_TRY_STATUS(addResult(scanOfTable(empty, catalog), at, catalog));
+    }
+    Graph copy = catalog.recursions->empty() ? Graph() : catalog.graph.copy();
+    Graph& graph = catalog.recursions->empty() ? catalog.graph : copy;
+    FS_TRY(const std::vector<DataType> enums, compareForeignTypes(graph));
+    query.orderedEnums.insert(query.orderedEnums.end(), enums.begin(), enums.end());
+    FS_TRY_STATUS(followClock(graph));
+    pushFilters(graph);
+    orderJoins(graph);
+    FS_TRY(const ClockUse clocks, chooseOperators(graph));
+    if (!catalog.arrivals.empty()) return refusedAt(at, "proctime() here", "use now()");
+    markNeededColumns(graph, false);
+    return buildStages(graph, clocks.reachMs);
+}
+
+// The binder has also recorded the recursions of its earlier attempts, which nothing reads. One
+// reads only those before it.
+Status planRecursions(Catalog& catalog, QueryPlan& query)
+{
+    constexpr std::size_t kRecursionsMax = 32;
+    std::set<std::string> read;
+    const auto addSources = [&read](const Plan& plan) {
+        for (const SourceTable& source : plan.sources)
+            read.insert(source.name);
+    };
+    addSources(query.plan);
+    for (std::size_t i = catalog.recursions->size(); i-- > 0;) {
+        const Recursion& recursion = (*catalog.recursions)[i];
+        if (!read.contains(recursion.result.name)) continue;
+        const TextPosition at = recursion.first.at;
+        if (query.recursions.size() == kRecursionsMax)
+            return tooLargeAt(at, "the query", kRecursionsMax, "recursive queries");
+        RecursivePlan plans{recursion.result, recursion.previous, {}, {}, recursion.isDistinct};
+        for (const auto& [root, plan] :
+             {std::pair{&recursion.first, &plans.first}, {&recursion.next, &plans.next}}) {
+            catalog.graph.roots = {*root};
+            FS_TRY(*plan, planRoot(catalog, query));
+            addSources(*plan);
+        }
+        read.erase(recursion.previous.name);
+        const auto isRead = [&read](const Recursion& other) {
+            return read.contains(other.previous.name);
+        };
+        if (std::ranges::any_of(*catalog.recursions, isRead))
+            return refusedAt(at, "a recursive query that reads the one around it", "merge the two");
+        query.recursions.insert(query.recursions.begin(), std::move(plans));
+    }
+    return {};
+}
+
 Result<QueryPlan> planSelect(Syntax select, Catalog& catalog)
 {
     if (select.type != "SelectStmt") return refusedAt(select.at, "this statement", "use SELECT");
     QueryPlan query;
     inheritOrder(select, catalog);
     FS_TRY_STATUS(takeLimits(select, catalog, query));
-    FS_TRY(const Relation rows, bindWithSortKeys(select, catalog, query));
+    FS_TRY(const Relation rows, bindWithSortKeys(select, catalog, query.shownColumns));
     FS_TRY_STATUS(addResult(rows, select.at, catalog));
-    Graph& graph = catalog.graph;
-    const auto isScan = [](const Node* node) {
-        return std::holds_alternative<ScanNode>(node->operation);
-    };
-    // A plan needs a source, even for constants.
-    if (std::ranges::none_of(graph.sorted(), isScan)) {
-        const Output empty{"$empty", {{"unused", {TypeKind::kBoolean}}}};
-        FS_TRY_STATUS(addResult(scanOfTable(empty, catalog), select.at, catalog));
-    }
-    FS_TRY(query.orderedEnums, compareForeignTypes(graph));
-    FS_TRY_STATUS(followClock(graph));
-    pushFilters(graph);
-    orderJoins(graph);
-    FS_TRY(const ClockUse clocks, chooseOperators(graph));
-    if (!catalog.arrivals.empty()) return refusedAt(select.at, "proctime() here", "use now()");
-    markNeededColumns(graph, false);
-    FS_TRY(query.plan, buildStages(graph, clocks.reachMs));
+    FS_TRY(query.plan, planRoot(catalog, query));
+    FS_TRY_STATUS(planRecursions(catalog, query));
     return query;
 }
 
@@ -162,7 +190,8 @@ Status declareScope(const QueryScope& scope, Catalog& catalog)
 Result<QueryPlan> compileQuery(planner::Syntax select, const QueryScope& scope)
 {
     const CompileOptions options;
-    planner::Catalog catalog{options};
+    std::vector<planner::Recursion> recursions;
+    planner::Catalog catalog{.options = options, .recursions = &recursions};
     FS_TRY_STATUS(planner::declareScope(scope, catalog));
     FS_TRY_STATUS(planner::checkWithoutLabels(select));
     return planner::planSelect(std::move(select), catalog);
@@ -173,7 +202,8 @@ Result<std::vector<DataType>> inferParameterTypes(const planner::Syntax& select,
                                                   std::vector<DataType> declared)
 {
     const CompileOptions options;
-    planner::Catalog catalog{options};
+    std::vector<planner::Recursion> recursions;
+    planner::Catalog catalog{.options = options, .recursions = &recursions};
     FS_TRY_STATUS(planner::declareScope(scope, catalog));
     FS_TRY_STATUS(planner::checkWithoutLabels(select));
     planner::ParameterTypes parameters(std::move(declared));

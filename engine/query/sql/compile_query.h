@@ -11,6 +11,15 @@ struct QueryScope {
     SqlDialect dialect = SqlDialect::kDefault;
 };
 
+// A query of WITH RECURSIVE. Its plans, and later ones, read its tables as sources.
+struct RecursivePlan {
+    Output result;
+    Output previous;  // the rows that the last round has added
+    Plan first;
+    Plan next;
+    bool isDistinct = false;
+};
+
 struct QueryPlan {
     // The first output is the result. A source that is not in the scope has no rows.
     Plan plan = {};
@@ -18,7 +27,8 @@ struct QueryPlan {
     // To be applied after sorting.
     std::int64_t offset = 0;
     std::int64_t limit = INT64_MAX / 2;
-    std::vector<DataType> orderedEnums = {};  // the plan depends on the order of their labels
+    std::vector<DataType> orderedEnums = {};     // the plan depends on the order of their labels
+    std::vector<RecursivePlan> recursions = {};  // each after those that it reads
 };
 
 // kInvalid or kUnsupported, with a position.
