@@ -32,12 +32,18 @@ VALUES = {
 }
 COLUMNS = ", ".join(["id INT PRIMARY KEY", *VALUES])
 ROWS = 40
+# The catalog of --pg-listen declares its own functions with these names.
+REDEFINED_FOR_CLIENTS = ("parse_ident", "pg_size_pretty")
 
 
 def cases(name):
     text = (pathlib.Path(__file__).parent / "dashboard_sql" / f"{name}.txt").read_text("utf-8")
     lines = re.sub(r"\n +", " ", text).splitlines()
     return [line for line in lines if line and not line.startswith("--")]
+
+
+def expressions(name):
+    return [one for line in cases(name) for one in line.split("; ")]
 
 
 def comparable(value):
@@ -202,6 +208,153 @@ class Dashboards(ServingTest):
                              "SELECT bit_or(d) FROM v": "integer",
                              "SELECT json_object_agg(g, k) FROM v": "a name is NULL",
                              "SELECT rank(1, 2) WITHIN GROUP (ORDER BY k) FROM v": "one key for"})
+
+    def compare_expressions(self, listed):
+        """Where PostgreSQL fails for a row, the view has NULL."""
+        self.serve_views([f"SELECT id, {one} AS x FROM v" for one in listed])
+        self.oracle.execute("""CREATE OR REPLACE FUNCTION fails(e TEXT, i INT) RETURNS BOOLEAN
+            LANGUAGE plpgsql AS $$ BEGIN EXECUTE format('SELECT %s FROM v WHERE id = %s', e, i);
+            RETURN false; EXCEPTION WHEN data_exception OR feature_not_supported
+            OR program_limit_exceeded THEN RETURN true; END $$""")
+        for n, one in enumerate(listed):
+            with self.subTest(expression=one):
+                failed = self.oracle.execute("SELECT id FROM v WHERE fails(%s, id)", [one])
+                failed = [row[0] for row in failed]
+                query = f"SELECT id, {one} FROM v WHERE id <> ALL('{{{str(failed)[1:-1]}}}')"
+                expected = dict(comparable(self.oracle.execute(query).fetchall()))
+                self.assertTrue(any(value is not None for value in expected.values()))
+                if not one.startswith(REDEFINED_FOR_CLIENTS):
+                    self.assert_same_values(dict(comparable(self.rows(query))), expected)
+                self.assert_same_values(dict(comparable(self.rows(f"SELECT * FROM v{n}"))),
+                                        expected | dict.fromkeys(failed))
+
+    def assert_same_values(self, ours, theirs):
+        self.assertEqual(ours.keys(), theirs.keys())
+        self.assertEqual({(repr(ours[key]), repr(value)) for key, value in theirs.items()
+                          if ours[key] != value}, set())
+
+    def compare_constants(self, function, tuples):
+        """Both servers give the same value or an error for each tuple of arguments."""
+        def answer(connection, query):
+            try:
+                return comparable(connection.execute(query).fetchall())
+            except (psycopg.DataError, psycopg.ProgrammingError):
+                return "an error"
+
+        wrong, valid = [], 0
+        for arguments in tuples:
+            query = f"SELECT {function.format(*arguments)}"
+            ours, theirs = answer(self.db, query), answer(self.oracle, query)
+            valid += theirs != "an error"
+            if ours != theirs:
+                wrong.append(f"{query}: {ours}, not {theirs}")
+        self.assertFalse(len(wrong), "\n".join(wrong[:20]))
+        self.assertGreater(valid, len(tuples) / 3)
+
+    def test_text_functions(self):
+        self.compare_expressions(expressions("texts"))
+        self.assert_refused({
+            "SELECT format('%d', 1)": "write %s, %I, %L or %%",
+            "SELECT format('%s %s', 1)": "too few arguments",
+            "SELECT format('%2000000s', 1)": "too large",
+            "SELECT format('%1000000s%1$1000000s', 1)": "more than 1 MiB",
+            "SELECT to_char(1, '9.9.9')": "to_char: the format has more than one point",
+            "SELECT to_char(1, repeat('9', 1001))": "more than 1000 bytes",
+            "SELECT to_number('1', '9V9')": "cannot be read",
+            "SELECT to_number(1)": r"write to_number\(text, format\)"})
+
+    def test_random_number_formats(self):
+        self.serve_views()
+        chance = random.Random(int(os.environ.get("FORESHARD_SEED", 1)))
+
+        def number_format(others):
+            def some(parts, most):
+                return "".join(chance.choices(parts, k=chance.randint(0, most)))
+            return (some(["FM", "FM", "S", "MI", "SG", "PL", "L", "$", '"n="'], 2)
+                    + some("999900,G", 6) + chance.choice("90")
+                    + chance.choice(["", "", "." + some("990", 4), "D" + some("90", 2), *others])
+                    + some(["S", "MI", "PR", "PL", "th", "TH", "%", " ", "L"], 1))
+
+        numbers = ["0", "1", "-1", "0.5", "-0.04", "12", "-12.345", "113", "999.996", "1234.5",
+                   "-98765.43", "100000", "0.001"]
+        self.compare_constants("to_char(({})::{}, '{}')", [
+            (chance.choice(numbers), chance.choice(["numeric", "numeric", "float8", "real", "int"]),
+             number_format(["V9", "V99"])) for _ in range(1500)])
+        formats = [one for one in (number_format([]) for _ in range(1000))
+                   if len(re.findall("SG|S|MI|PL|PR", one)) < 2]
+        self.compare_constants("to_number(to_char({}, '{}'), '{}')", [
+            (chance.choice(numbers), chance.choice([one, one, chance.choice(formats)]), one)
+            for one in formats])
+
+    def test_time_functions(self):
+        self.compare_expressions(expressions("times"))
+        self.assertEqual(self.rows("SELECT make_interval(mins => %s)::text", "90"), [("01:30:00",)])
+        self.assert_refused({
+            "SELECT age(t) FROM v": "CURRENT_DATE as the later time",
+            "SELECT make_interval(minutes => 1)": "mins or secs",
+            "SELECT make_interval(1, years => 1)": "given twice",
+            "SELECT make_interval(days => 1.5)": "with integers",
+            "SELECT to_char(t - t, 'Day') FROM v": "an interval lacks a field",
+            "SELECT to_char(INTERVAL '1 day 30 hours', 'HH24')": "apply justify_hours",
+            "SELECT date_trunc('week', t - t) FROM v": "other than week",
+            "SELECT to_date('2024 12', 'YYYY WW')": "cannot be read"})
+
+    def test_array_functions(self):
+        self.compare_expressions(expressions("arrays"))
+        self.assert_refused({"SELECT array_fill(NULL, ARRAY[1])": "a typed single value",
+                             "SELECT array_fill(1, ARRAY[1000, 1000])": "more than 1 MiB",
+                             "SELECT array_fill(1, ARRAY[1, 1, 1, 1, 1, 1, 1])": "six dimensions",
+                             "SELECT array_positions(ARRAY['a'::citext], 'A')": "cannot compare"})
+
+    def test_json_functions(self):
+        self.compare_expressions(expressions("json"))
+        deep, wide = "[" * 190 + "]" * 190, list(range(3000))
+        self.assert_refused({
+            "SELECT jsonb_path_exists('1', '$.a b')": "the path is invalid at 'b'",
+            "SELECT jsonb_path_exists('1', '$.datetime()')": "is not supported",
+            "SELECT jsonb_path_exists('1', '$ ? (@ == $x)', '{}', true)": "has no value",
+            f"SELECT jsonb_path_exists('1', '{'(' * 101}$')": "more than 100 parts",
+            f"SELECT jsonb_path_query_array('{deep}', '$.**{{180}} ? ($.** == 1)')": "too deeply",
+            f"SELECT jsonb_path_exists('{wide}', '$[*] ? ($[*] == -1)')": "too many steps",
+            f"SELECT jsonb_path_query_array('{deep}', 'strict $.**.**')": "more than 1 MiB",
+            f"SELECT jsonb_insert('[]', '{{{str(wide)[1:-1]}}}', '1')": "too long",
+            "SELECT jsonb_set_lax(j, '{a}', NULL, true, 'x') FROM v": "the treatment"})
+
+    def test_random_json_paths(self):
+        self.serve_views()
+        chance = random.Random(int(os.environ.get("FORESHARD_SEED", 1)))
+        rules = {
+            "P": ["$S", "$SS", "$SSS", "$S O V", "-$S", "T"],
+            "S": [".a", ".a", ".b", '."v"', ".*", "[*]", "[*]", "[0]", "[last]", "[1 to 2, 0]",
+                  "[last - 1]", ".**", ".**{1 to 2}", ".**{last}", " ? (F)", " ? (F)", ".M()"],
+            "M": ["type", "size", "double", "abs", "floor", "ceiling"],
+            "O": ["+", "-", "*", "/", "%"],
+            "V": ["1", "2", "2.5", "0", '"x"', "null", "true", "$x", "$.b"],
+            "C": ["==", "!=", "<", "<=", ">", ">="],
+            "T": ["$S C V", "exists($SS)"],
+            "F": ["@ C V", "@ C V", "@S C V", "@S C V", "@ O 2 C V", "exists(@S)", "!(F)", "F && F",
+                  "F || F", "(F) is unknown", '@ starts with "x"', '@ like_regex "^x.?$" flag "i"']}
+
+        def expand(text):
+            return re.sub("[A-Z]", lambda rule: expand(chance.choice(rules[rule[0]])), text)
+
+        values = [*VALUES["j JSONB"], *VALUES["l JSONB"][1:], 2, "xy", {"a": [-1.5, "3"], "b": 2},
+                  [[1, 2], [{"a": 3, "b": "Xz"}], {"a": [2]}]]
+        self.compare_constants("jsonb_path_{}('{}', '{}', '{{\"x\": 3}}', {})", [
+            (chance.choice(["query_array", "query_array", "query_first", "exists", "match"]),
+             json.dumps(chance.choice(values)), chance.choice(["", "", "strict "]) + expand("P"),
+             chance.random() < 0.3) for _ in range(2500)])
+
+    def test_functions_in_the_default_dialect(self):
+        self.serve_views(settings="SET time_zone = 'Europe/Berlin';")
+        for one in ["format('%s %L', k, s)", "to_char(d, 'FM990.00')", "to_number('1,5', '9,9')",
+                    "extract(month FROM age(u, '2001-02-03'))", "to_char(u - t, 'HH24:MI')",
+                    "make_timestamptz(2024, 7, k, 0, 0, 0)", "u + make_interval(hours => k)",
+                    "to_jsonb(array_replace(sizes, 2, k))", "j @? '$.a ? (@ > 0)'"]:
+            with self.subTest(expression=one):
+                query = f"SELECT id, {one} FROM v WHERE j ? 'a'"
+                self.assertEqual(unordered(self.rows(query)),
+                                 unordered(self.oracle.execute(query).fetchall()))
 
 
 if __name__ == "__main__":

@@ -158,7 +158,7 @@ class Functions(ProgramTest):
     def test_mistakes_are_refused_with_advice(self):
         for text, advice in {"lowr(s)": "lower", "lower(n)": "it takes (TEXT)", "s = n": "CAST",
                              "s ~ '(?=a)'": "RE2", "regexp_extract(s, 'a', 1)": "no group 1",
-                             "to_char(t, 'WW')": "YYYY-MM-DD", "date_format(t, '%Y')": "yyyy",
+                             "to_char(t, 'HHh')": "YYYY-MM-DD", "date_format(t, '%Y')": "yyyy",
                              "date_trunc('fortnight', t)": "week", "t > 'soon'": "2024-05-17",
                              "t AT TIME ZONE 'Mars'": "Europe/Berlin",
                              "json_value(j, '$.a[*]')": "wildcards"}.items():

@@ -18,5 +18,6 @@ fs_add_module(engine_sql
         share_subplans.cpp join_small_tables.cpp
         listed_row_calls.cpp row_functions.cpp row_values.cpp
         array_query.cpp derived_aggregates.cpp frame_joins.cpp recursion.cpp window_calls.cpp window_frames.cpp
+        composed_functions.cpp composed_times.cpp
     DEPENDS fs_engine_pipeline_operators
     PRIVATE_DEPENDS fs_engine_format nlohmann_json::nlohmann_json ${PG_QUERY_LIBRARY})

@@ -5,6 +5,7 @@
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/sql/bind_expression.h"
 #include "engine/query/sql/bind_type.h"
+#include "engine/query/sql/composed_functions.h"
 #include "engine/query/sql/dialect_warnings.h"
 #include "engine/query/sql/foreign_calls.h"
 #include "engine/query/sql/job_zone.h"
@@ -53,6 +54,7 @@ Result<Scalar> callInDialect(const Catalog& catalog, const std::string& name, Sc
         return callInDialect(catalog, "json_build_object", std::move(arguments));
     if (name == "json_object" || name == "jsonb_object")
         return objectOfTextArrays(name, std::move(arguments));
+    if (auto call = composedCall(catalog, name, arguments)) return std::move(*call);
     return catalog.isPostgres() ? postgresCall(name, std::move(arguments), catalog.timeZone)
                                 : makeCallInZone(name, std::move(arguments), catalog.timeZone);
 }

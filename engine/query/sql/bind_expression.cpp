@@ -11,6 +11,7 @@
 #include "engine/query/sql/bind_nested.h"
 #include "engine/query/sql/bind_query.h"
 #include "engine/query/sql/bind_type.h"
+#include "engine/query/sql/composed_functions.h"
 #include "engine/query/sql/derived_aggregates.h"
 #include "engine/query/sql/follow_clock.h"
 #include "engine/query/sql/job_zone.h"
@@ -60,7 +61,8 @@ Error expressionTooLarge(TextPosition at)
 std::vector<std::string> allFunctionNames()
 {
     std::vector<std::string> names = functionNames();
-    for (const auto list : {aggregateNames, derivedAggregateNames, rowFunctionNames})
+    for (const auto list :
+         {aggregateNames, composedFunctionNames, derivedAggregateNames, rowFunctionNames})
         std::ranges::move(list(), std::back_inserter(names));
     names.insert(names.end(), {"lead", "proctime", "now", "current_watermark"});
     return names;
@@ -269,7 +271,11 @@ Result<Scalar> ExpressionBinder::bindOperator(const Syntax& node)
     const bool negates = kind.starts_with("AEXPR_NOT_");
     if (kind.ends_with("DISTINCT")) return negatedIf(negates, at, call("is_distinct"));
     if (kind.ends_with("BETWEEN")) return negatedIf(negates, at, betweenOf(catalog_, at, operands));
-    if (kind.ends_with("_SYM")) return refusedAt(at, symbol, "use least() and greatest()");
+    if (kind.ends_with("_SYM"))
+        return negatedIf(
+            negates, at,
+            formula("or", {betweenOf(catalog_, at, operands),
+                           betweenOf(catalog_, at, {operands[0], operands[2], operands[1]})}));
     return bindQuantifier(catalog_, node, operands[0], operands[1]);
 }
 

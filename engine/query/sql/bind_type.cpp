@@ -33,7 +33,7 @@ constexpr auto kTypeSpellings = std::to_array<std::pair<DataType, std::string_vi
     {{TypeKind::kDate}, " date "},
     {preciseType(TypeKind::kTime), " time "},
     {preciseType(TypeKind::kInterval), " interval "},
-    {{TypeKind::kText}, " text string varchar "},
+    {{TypeKind::kText}, " text string varchar jsonpath "},
     {{TypeKind::kText, 0, TypeForm::kChar}, " bpchar "},
     {{TypeKind::kText, 0, TypeForm::kUuid}, " uuid "},
     {{TypeKind::kJson}, " json "},

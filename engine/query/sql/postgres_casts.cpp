@@ -46,6 +46,9 @@ Result<Scalar> timeOfText(const Scalar& text, DataType type, const std::string& 
 Result<Scalar> castOperand(Scalar value, DataType type, const std::string& zone)
 {
     const DataType from = value.type;
+    if (hasMonths(from) && type == DataType{TypeKind::kText})
+        return makeCall("regexp_replace",
+                        {std::move(value), textLiteral("(\\.\\d*[1-9])0+$"), textLiteral("\\1")});
     if (type.kind == TypeKind::kText) return postgresText(std::move(value), zone);
     if (from.kind == TypeKind::kText
         && (type.kind == TypeKind::kTimestamp || type.kind == TypeKind::kDate))

@@ -50,6 +50,7 @@ public:
         if (name_ == "generate_series") return series(std::move(arguments));
         if (name_ == "generate_subscripts") return subscripts(arguments);
         if (name_ == "regexp_matches") return matches(std::move(arguments));
+        if (name_ == "jsonb_path_query") return pathItems(std::move(arguments));
         if (name_.ends_with("_to_table")) return splitText(std::move(arguments));
         if (name_ == "unnest") return elements(arguments.empty() ? Scalar{} : arguments[0]);
         if (arguments.size() != 1) return usage("(value)");
@@ -102,13 +103,15 @@ private:
 
     Result<RowCall> items(const Scalar& container) const
     {
-        const bool ofObject = name_.find("_array_") == std::string::npos;
+        const bool isPath = name_ == "jsonb_path_query";
+        const bool ofObject = name_.find("_array_") == std::string::npos && !isPath;
         const bool asText = name_.ends_with("_text");
         FS_TRY(Scalar pairs, pairsOf(container, ofObject));
         FS_TRY(const Scalar key, callAt(at_, "->>", {element_, countLiteral(0)}));
         if (name_.ends_with("_keys")) return single(std::move(pairs), key);
         FS_TRY(Scalar value, callAt(at_, asText ? "->>" : "->", {element_, countLiteral(1)}));
         FS_TRY(value, asText ? value : makeCast(value, jsonType()));
+        if (isPath) return single(std::move(pairs), std::move(value));
         RowCall call{std::move(pairs), idOf(element_), {{"value", value}}};
         if (ofObject) call.columns.insert(call.columns.begin(), {"key", key});
         return call;
@@ -131,6 +134,12 @@ private:
             call.columns.push_back({name, std::move(value)});
         }
         return call;
+    }
+
+    Result<RowCall> pathItems(Scalars arguments) const
+    {
+        FS_TRY(const Scalar array, callAt(at_, "jsonb_path_query_array", std::move(arguments)));
+        return items(array);
     }
 
     Result<RowCall> splitText(Scalars arguments) const
@@ -291,8 +300,10 @@ Result<Graph::Copies> expandSeries(Graph& graph, Node* rows, const RowCall& call
 
 std::vector<std::string> rowFunctionNames()
 {
-    std::vector<std::string> names{"unnest",         "generate_series",       "generate_subscripts",
-                                   "regexp_matches", "regexp_split_to_table", "string_to_table"};
+    std::vector<std::string> names{
+        "unnest",          "generate_series",       "generate_subscripts",
+        "regexp_matches",  "regexp_split_to_table", "string_to_table",
+        "jsonb_path_query"};
     for (const std::string type : {"json_", "jsonb_"})
         for (const char* name : {"array_elements", "array_elements_text", "each", "each_text",
                                  "object_keys", "to_record", "to_recordset"})

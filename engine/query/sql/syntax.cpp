@@ -15,6 +15,35 @@ namespace {
 
 using Json = nlohmann::json;
 
+// Puts the named arguments of make_interval() in their positions, with zeros between them.
+Status placeIntervalFields(Syntax& call)
+{
+    static constexpr std::array<std::string_view, 7> kIntervalFields = {
+        "years", "months", "weeks", "days", "hours", "mins", "secs"};
+    const auto list = std::ranges::find(call.items, "args", &Syntax::field);
+    if (list == call.items.end()) return {};
+    std::vector<Syntax>& arguments = list->items;
+    const auto first = std::ranges::find(arguments, "NamedArgExpr", &Syntax::type);
+    const std::vector<Syntax> named(first, arguments.end());
+    arguments.erase(first, arguments.end());
+    for (const Syntax& one : named) {
+        const auto place =
+            static_cast<std::size_t>(std::ranges::find(kIntervalFields, lowerCase(one["name"].text))
+                                     - kIntervalFields.begin());
+        arguments.resize(std::max(arguments.size(), place + 1));
+        if (place == kIntervalFields.size() || !arguments[place].type.empty())
+            return invalidAt(one.at,
+                             "this argument is unknown, unnamed or given twice: name it years, "
+                             "months, weeks, days, hours, mins or secs");
+        arguments[place] = one["arg"];
+        arguments[place].field.clear();
+    }
+    for (Syntax& one : arguments)
+        if (one.type.empty())
+            one = {"A_Const", "", "", call.at, {{"", "ival", "0", call.at}}, call.dialect};
+    return {};
+}
+
 // The parser omits the type of a node where a field can hold only one.
 std::string impliedType(const std::string& field)
 {
@@ -266,6 +295,7 @@ private:
             return withState(SqlState::kUndefinedFunction,
                              refusedAt(out.at, "the function '" + name + "'",
                                        "see docs/reference/sql/functions.md"));
+        if (calledName(out) == "make_interval") FS_TRY_STATUS(placeIntervalFields(out));
         // libpg_query 15 demands an alias, which runParser() supplies. Later versions do not.
         if (out.type == "RangeSubselect" && !out.has("alias")) {
             const Json alias = {{"aliasname", "$" + std::to_string(unnamedSubqueries_++)}};

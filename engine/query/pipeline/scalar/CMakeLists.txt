@@ -9,6 +9,7 @@ fs_add_module(engine_pipeline_scalar
         jsonb_functions.cpp posix_regex.cpp postgres_functions.cpp type_modifier.cpp value_text.cpp
         foreign_types.cpp
         regex_search.cpp series_functions.cpp
-        array_edits.cpp
+        array_edits.cpp interval_functions.cpp json_edits.cpp json_path.cpp json_path_functions.cpp
+        number_formats.cpp text_formats.cpp
     DEPENDS fs_engine_pipeline fs_engine_format
     PRIVATE_DEPENDS fs_engine_encoding fs_engine_operator_user ${RE2_LIBRARY} PkgConfig::CRYPTO PkgConfig::GMP)

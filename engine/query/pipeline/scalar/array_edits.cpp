@@ -37,7 +37,6 @@ BytesView onlyElement(const KernelCall& c, std::size_t i) { return json::element
 
 BytesView filledArray(KernelCall& c)
 {
-    c.function = "array_fill";
     Bytes array(onlyElement(c, 0));
     const std::vector<std::int64_t> lengths =
         elementColumn(c.text(1), c.in[1].type, c.context).cells;
@@ -55,13 +54,15 @@ BytesView filledArray(KernelCall& c)
     return lengths.empty() ? "[]" : c.context.keep(array);
 }
 
+// From the position in the third argument on.
 BytesView positionsOfElement(KernelCall& c)
 {
+    if (lengthsOfDimensions(c).size() > 1) return c.failText("the array has several dimensions");
     const BytesView sought = onlyElement(c, 1);
     c.scratch = "[";
     json::Items items(c.text(0));
     for (std::int64_t position = 1; items.next(); ++position)
-        if (items.value() == sought)
+        if (position >= c.cell(2) && items.value() == sought)
             c.scratch.append(c.scratch.size() > 1 ? "," : "").append(std::to_string(position));
     c.scratch += ']';
     return c.ofScratch();
@@ -69,7 +70,6 @@ BytesView positionsOfElement(KernelCall& c)
 
 BytesView replacedElements(KernelCall& c)
 {
-    c.function = "array_replace";
     const BytesView sought = onlyElement(c, 1);
     const BytesView replacement = onlyElement(c, 2);
     const auto fits = [&c] { return c.scratch.size() <= c.text(0).size() + kTextGrowthMax; };
@@ -129,7 +129,6 @@ std::int64_t combinedBits(KernelCall& c)
         const auto own = static_cast<std::uint64_t>(cell);
         bits = bits ? Combine{}(*bits, own) : own;
     }
-    c.function.remove_prefix(c.function.starts_with('$') ? 1 : 0);
     if (!bits) return kNullCell;
     return static_cast<std::int64_t>(*bits) == kNullCell ? c.overflow()
                                                          : static_cast<std::int64_t>(*bits);
@@ -160,9 +159,9 @@ void addArrayEdits(FunctionTable& table)
     table.add("array_lower(JSON, BIGINT) BIGINT", [](KernelCall& c) -> std::int64_t {
         return c.cell(1) >= 1 && c.cell(1) <= std::ssize(lengthsOfDimensions(c)) ? 1 : kNullCell;
     });
-    table.add("$fill(JSON, JSON) JSON", filledArray);
-    table.add("$positions(JSON, JSON) JSON", positionsOfElement);
-    table.add("$replace_elements(JSON, JSON, JSON) ANY", replacedElements);
+    table.add("$array_fill(JSON, JSON) JSON", filledArray);
+    table.add("$array_positions(JSON, JSON, BIGINT) JSON", positionsOfElement);
+    table.add("$array_replace(JSON, JSON, JSON) ANY", replacedElements);
     table.add("trim_array(JSON, BIGINT) ANY", withoutLastElements);
     table.add("array_to_string array_join(JSON, TEXT, TEXT) TEXT", [](KernelCall& c) {
         for (c.row = 0; c.row < c.rows; ++c.row)

@@ -110,7 +110,8 @@ Result<Kernel> preparedKernel(const Overload& overload, const Scalar& scalar)
                || (arguments[i].kind == Scalar::Kind::kLiteral && arguments[i].cell != kNullCell);
     };
     if (std::ranges::all_of(overload.settings, isFixed))
-        return std::get<Overload::Prepare>(overload.body)(scalar).during(scalar.text);
+        return std::get<Overload::Prepare>(overload.body)(scalar).during(
+            scalar.text.substr(scalar.text.starts_with('$') ? 1 : 0));
     return Kernel(
         [&overload, scalar](KernelCall& call) { RowSettings(overload, scalar, call).run(); });
 }
@@ -137,6 +138,11 @@ const FunctionTable& FunctionTable::builtIn()
         addCalendarIntervalFunctions(table);
         addSeriesFunctions(table);
         addArrayEdits(table);
+        addIntervalFunctions(table);
+        addJsonEdits(table);
+        addJsonPathFunctions(table);
+        addNumberFormats(table);
+        addTextFormats(table);
         return table;
     }();
     return kBuiltIn;

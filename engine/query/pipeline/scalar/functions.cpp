@@ -173,7 +173,8 @@ DataType parameterType(const std::string& name, const Scalars& arguments, std::s
 {
     const Scalar& value = arguments[i];
     const bool takesArray =
-        name.starts_with("array") || (i == 1 && isAmong(name, {"?|", "?&", "jsonb_set"}))
+        name.starts_with("array") || name == "trim_array"
+        || (i == 1 && isAmong(name, {"?|", "?&", "jsonb_set", "jsonb_insert", "jsonb_delete_path"}))
         || std::ranges::any_of(arguments,
                                [](const Scalar& one) { return one.type.form == TypeForm::kArray; });
     // '{a,b}' is PostgreSQL's form of an array.

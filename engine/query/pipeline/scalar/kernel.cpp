@@ -10,8 +10,9 @@ std::int64_t KernelCall::fail(std::string_view problem, BytesView value, SqlStat
     constexpr std::size_t kQuotedBytesMax = 60;
     std::string message;
     if (context.errors.count == 0) {
-        message.append(function[0] >= 'a' && function[0] <= 'z' ? "" : "operator ");
-        message.append(function).append(": ");
+        const std::string_view name = function.substr(function.starts_with('$') ? 1 : 0);
+        message.append(name[0] >= 'a' && name[0] <= 'z' ? "" : "operator ");
+        message.append(name).append(": ");
         if (!isNull(value)) message += "'" + readable(value, kQuotedBytesMax) + "' ";
         message += problem;
     }

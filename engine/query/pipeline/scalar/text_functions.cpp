@@ -339,8 +339,8 @@ void addTextFunctions(FunctionTable& table)
         return c.context.keep(
             {digits.begin(), std::to_chars(digits.begin(), digits.end(), bits, 16).ptr});
     });
-    table.add("md5 sha1 sha256 sha512(TEXT) TEXT", prepareDigest);
-    table.add("md5 sha1 sha256 sha512(BYTEA) TEXT", prepareDigest);
+    table.add("md5 sha1 sha224 sha256 sha384 sha512(TEXT) TEXT", prepareDigest);
+    table.add("md5 sha1 sha224 sha256 sha384 sha512(BYTEA) TEXT", prepareDigest);
 }
 
 }  // namespace foreshard::sql

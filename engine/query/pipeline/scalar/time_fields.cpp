@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::int64_t kWeekMs = 7 * kDayMs;
 constexpr std::int64_t kFirstMondayMs = 4 * kDayMs;
+constexpr std::int64_t kJulianDayOf1970 = 2'440'588;
 
 std::int64_t monthStart(std::int64_t year, std::int64_t month)
 {
@@ -76,6 +77,10 @@ std::int64_t truncateTime(std::int64_t ms, CalendarSpan unit)
 {
     if (unit.months == 0) return unit.ms == kWeekMs ? weekStart(ms) : floorTo(ms, unit.ms);
     const CivilDate date = civilDateOf(ms);
+    // A decade begins with a year that ends in 0, and longer periods with one that ends in 1.
+    if (const std::int64_t years = unit.months / 12; years > 1)
+        return monthStart(years == 10 ? floorTo(date.year, 10) : floorTo(date.year - 1, years) + 1,
+                          1);
     return monthStart(date.year, floorTo(date.month - 1, unit.months) + 1);
 }
 
@@ -106,6 +111,7 @@ std::optional<TimeField> timeFieldNamed(BytesView name)
         {"isoyear", kIsoYear},
         {"decade", kDecade},
         {"century", kCentury},
+        {"millennium", kMillennium},
         {"quarter", kQuarter},
         {"month", kMonth},
         {"week", kWeek},
@@ -140,6 +146,18 @@ std::int64_t timeFieldOf(std::int64_t ms, TimeField field)
             return civilDateOf(ms).year / 10;
         case kCentury:
             return (civilDateOf(ms).year + 99) / 100;
+        case kMillennium:
+            return (civilDateOf(ms).year + 999) / 1000;
+        case kThousandsOfYear:
+            return civilDateOf(ms).year / 1000;
+        case kJulianDay:
+            return (ms - clock) / kDayMs + kJulianDayOf1970;
+        case kIsoDayOfYear:
+            return (timeFieldOf(ms, kWeek) - 1) * 7 + timeFieldOf(ms, kIsoDayOfWeek);
+        case kWeekOfYear:
+            return daysIntoYear(ms) / 7 + 1;
+        case kWeekOfMonth:
+            return (civilDateOf(ms).day + 6) / 7;
         case kQuarter:
             return (civilDateOf(ms).month + 2) / 3;
         case kMonth:
@@ -166,6 +184,8 @@ std::int64_t timeFieldOf(std::int64_t ms, TimeField field)
             return clock / 60'000 % 60;
         case kSecond:
             return clock / 1000 % 60;
+        case kSecondOfDay:
+            return clock / 1000;
         case kFraction:
             return clock % 1000;
         case kMillisecondOfMinute:
@@ -179,7 +199,7 @@ std::int64_t resolutionOf(TimeField field)
     if (field < TimeField::kHalfDay) return kDayMs;
     if (field < TimeField::kMinute) return 3'600'000;
     if (field == TimeField::kMinute) return 60'000;
-    return field == TimeField::kSecond ? 1000 : 1;
+    return field < TimeField::kFraction ? 1000 : 1;
 }
 
 void appendPadded(Bytes& out, std::int64_t number, std::size_t digits)
@@ -190,6 +210,25 @@ void appendPadded(Bytes& out, std::int64_t number, std::size_t digits)
     if (number < 0) out += '-';
     if (text.size() < digits) out.append(digits - text.size(), '0');
     out += text;
+}
+
+BytesView ordinalSuffix(BytesView digits)
+{
+    if (digits.size() > 1 && digits[digits.size() - 2] == '1') return "th";
+    if (digits.ends_with('1')) return "st";
+    return digits.ends_with('2') ? "nd" : digits.ends_with('3') ? "rd" : "th";
+}
+
+Bytes romanNumeral(std::int64_t number)
+{
+    static constexpr std::pair<std::int64_t, BytesView> kRomanParts[] = {
+        {1000, "M"}, {900, "CM"}, {500, "D"}, {400, "CD"}, {100, "C"}, {90, "XC"}, {50, "L"},
+        {40, "XL"},  {10, "X"},   {9, "IX"},  {5, "V"},    {4, "IV"},  {1, "I"}};
+    Bytes numeral;
+    for (const auto& [value, letters] : kRomanParts)
+        for (; number >= value; number -= value)
+            numeral += letters;
+    return numeral;
 }
 
 }  // namespace foreshard::sql

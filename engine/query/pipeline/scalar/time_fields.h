@@ -27,6 +27,12 @@ enum class TimeField : std::uint8_t {
     kIsoYear,
     kDecade,
     kCentury,
+    kMillennium,
+    kThousandsOfYear,
+    kJulianDay,
+    kIsoDayOfYear,
+    kWeekOfYear,  // from 1 January
+    kWeekOfMonth,
     kQuarter,
     kMonth,
     kWeek,
@@ -40,6 +46,7 @@ enum class TimeField : std::uint8_t {
     kHour12,
     kMinute,
     kSecond,
+    kSecondOfDay,
     kFraction,  // of the second, in milliseconds
     kMillisecondOfMinute
 };
@@ -53,5 +60,9 @@ std::int64_t resolutionOf(TimeField field);
 
 // With leading zeros up to `digits`.
 void appendPadded(Bytes& out, std::int64_t number, std::size_t digits);
+// "st", "nd", "rd" or "th", after a text that ends with a number's digits.
+BytesView ordinalSuffix(BytesView digits);
+// In upper case. REQUIRES: 0 <= number < 4000.
+Bytes romanNumeral(std::int64_t number);
 
 }  // namespace foreshard::sql

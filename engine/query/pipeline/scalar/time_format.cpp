@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/scalar/exact_number.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace foreshard::sql {
 namespace {
@@ -29,10 +30,20 @@ const FormatToken* postgresTokenAt(BytesView pattern)
     using enum TimeField;
     using enum FormatPart::Style;
     static constexpr FormatToken kPostgresTokens[] = {{"YYYY", kYear, 4},
+                                                      {"YYY", kYear, 3, kLastDigits, "000"},
                                                       {"YY", kShortYear, 2},
+                                                      {"Y", kYear, 1, kLastDigits, "0"},
                                                       {"IYYY", kIsoYear, 4},
+                                                      {"IYY", kIsoYear, 3, kLastDigits, "000"},
+                                                      {"IY", kIsoYear, 2, kLastDigits, "00"},
                                                       {"IW", kWeek, 2},
+                                                      {"IDDD", kIsoDayOfYear, 3},
                                                       {"ID", kIsoDayOfWeek, 1},
+                                                      {"I", kIsoYear, 1, kLastDigits, "0"},
+                                                      {"WW", kWeekOfYear, 2},
+                                                      {"W", kWeekOfMonth, 1},
+                                                      {"J", kJulianDay},
+                                                      {"RM", kMonth, 4, kRoman},
                                                       {"Q", kQuarter, 1},
                                                       {"CC", kCentury, 2},
                                                       {"MONTH", kMonth, 9, kName},
@@ -47,10 +58,16 @@ const FormatToken* postgresTokenAt(BytesView pattern)
                                                       {"HH12", kHour12, 2},
                                                       {"HH", kHour12, 2},
                                                       {"MI", kMinute, 2},
+                                                      {"SSSSS", kSecondOfDay},
+                                                      {"SSSS", kSecondOfDay},
                                                       {"SS", kSecond, 2},
                                                       {"MS", kFraction, 3},
                                                       {"US", kFraction, 6},
+                                                      {"FF1", kFraction, 1},
+                                                      {"FF2", kFraction, 2},
                                                       {"FF3", kFraction, 3},
+                                                      {"FF4", kFraction, 4},
+                                                      {"FF5", kFraction, 5},
                                                       {"FF6", kFraction, 6},
                                                       {"AM", kHalfDay, 0, kName},
                                                       {"PM", kHalfDay, 0, kName},
@@ -59,7 +76,7 @@ const FormatToken* postgresTokenAt(BytesView pattern)
                                                       {"TZH", kYear, 0, kOffset, "+00"},
                                                       {"OF", kYear, 0, kOffset, "+00"},
                                                       {"TZ", kYear, 0, kOffset, "UTC"}};
-    if (beginsWithWord(pattern, "SSS")) return nullptr;
+    if (beginsWithWord(pattern, "SSS") && !beginsWithWord(pattern, "SSSS")) return nullptr;
     for (const FormatToken& token : kPostgresTokens)
         if (beginsWithWord(pattern, token.word)) return &token;
     return nullptr;
@@ -132,6 +149,25 @@ BytesView valueName(const FormatPart& part, std::size_t value)
         0, part.style == PartStyle::kShortName ? 3 : BytesView::npos);
 }
 
+// Nothing: an interval has no such field. The fraction is in microseconds.
+std::optional<std::int64_t> intervalField(TimeFormat::Interval interval, TimeField field)
+{
+    using enum TimeField;
+    const std::int64_t seconds = interval.micros / 1'000'000;
+    const std::int64_t hours = seconds / 3600;
+    for (const auto& [known, value] : {std::pair{kYear, interval.months / 12},
+                                       {kMonth, interval.months % 12},
+                                       {kDay, interval.days},
+                                       {kHour, hours},
+                                       {kHour12, hours % 12 == 0 ? 12 : hours % 12},
+                                       {kMinute, seconds / 60 % 60},
+                                       {kSecond, seconds % 60},
+                                       {kSecondOfDay, seconds},
+                                       {kFraction, interval.micros % 1'000'000}})
+        if (known == field) return value;
+    return std::nullopt;
+}
+
 // Reads the parts of a written time from left to right.
 class TimeReader {
 public:
@@ -149,6 +185,10 @@ public:
             case PartStyle::kName:
             case PartStyle::kShortName:
                 return readName(part);
+            case PartStyle::kLastDigits:
+            case PartStyle::kRoman:
+            case PartStyle::kOrdinalSuffix:
+                return false;
             case PartStyle::kOffset:
                 break;
         }
@@ -253,9 +293,15 @@ Result<TimeFormat> TimeFormat::ofPostgres(BytesView pattern)
     using enum unicode::LetterCase;
     TimeFormat format;
     while (!pattern.empty()) {
-        const bool unpadded = beginsWithWord(pattern, "FM") && pattern.size() > 2;
+        const bool unpadded = (beginsWithWord(pattern, "FM") && pattern.size() > 2)
+                              || beginsWithWord(pattern, "TMMON")
+                              || beginsWithWord(pattern, "TMDAY")
+                              || beginsWithWord(pattern, "TMDY");
         if (unpadded) pattern.remove_prefix(2);
-        if (const FormatToken* token = postgresTokenAt(pattern)) {
+        if (beginsWithWord(pattern, "Y,YYY")) {
+            format.parts_.push_back({PartStyle::kNumber, TimeField::kThousandsOfYear});
+            pattern.remove_prefix(1);
+        } else if (const FormatToken* token = postgresTokenAt(pattern)) {
             const auto letters = pattern[0] >= 'a'                        ? kLower
                                  : pattern[token->word.size() - 1] >= 'a' ? kTitle
                                                                           : kUpper;
@@ -264,6 +310,13 @@ Result<TimeFormat> TimeFormat::ofPostgres(BytesView pattern)
             format.parts_.push_back(
                 {token->style, token->field, width, std::string(token->text), letters});
             pattern.remove_prefix(token->word.size());
+            // In DDTHH24, the T of ISO 8601 is meant.
+            if (token->style != PartStyle::kNumber || !beginsWithWord(pattern, "TH")
+                || beginsWithWord(pattern, "THH"))
+                continue;
+            format.parts_.push_back({.style = PartStyle::kOrdinalSuffix,
+                                     .letters = pattern[0] == 'T' ? kUpper : kLower});
+            pattern.remove_prefix(2);
         } else if (isAsciiLetter(pattern[0]) && pattern[0] != 'T' && pattern[0] != 'Z') {
             return unknownFormatPart(pattern,
                                      "YYYY-MM-DD HH24:MI:SS, with other letters in double quotes");
@@ -328,7 +381,8 @@ void TimeFormat::append(Bytes& out, std::int64_t ms, std::int64_t micros,
                         std::int64_t offsetMs) const
 {
     ms += offsetMs;
-    for (const Part& part : parts_) {
+    for (std::size_t start = 0; const Part& part : parts_) {
+        const std::size_t previous = std::exchange(start, out.size());
         if (part.style == PartStyle::kOffset && offsetMs != 0) {
             out += offsetText(offsetMs, part.text);
             continue;
@@ -344,18 +398,53 @@ void TimeFormat::append(Bytes& out, std::int64_t ms, std::int64_t micros,
             out.resize(end, '0');
         } else if (part.style == PartStyle::kNumber) {
             appendPadded(out, value, part.width);
+        } else if (part.style == PartStyle::kLastDigits) {
+            appendPadded(out, value % exact::tenTo(std::ssize(part.text)), part.width);
+        } else if (part.style == PartStyle::kOrdinalSuffix) {
+            unicode::appendInCase(out, ordinalSuffix(BytesView(out).substr(previous)),
+                                  part.letters);
         } else {
-            unicode::appendInCase(out, valueName(part, static_cast<std::size_t>(value)),
+            unicode::appendInCase(out,
+                                  part.style == PartStyle::kRoman
+                                      ? BytesView(romanNumeral(value))
+                                      : valueName(part, static_cast<std::size_t>(value)),
                                   part.letters);
             out.resize(std::max(end, out.size()), ' ');
         }
     }
 }
 
+bool TimeFormat::fitsIntervals() const
+{
+    return std::ranges::all_of(parts_, [](const Part& part) {
+        return part.style == PartStyle::kLiteral
+               || (part.style == PartStyle::kNumber && intervalField({}, part.field));
+    });
+}
+
+void TimeFormat::appendInterval(Bytes& out, Interval interval) const
+{
+    for (const Part& part : parts_) {
+        if (part.style == PartStyle::kLiteral) {
+            out += part.text;
+            continue;
+        }
+        std::int64_t value = intervalField(interval, part.field).value_or(0);
+        if (part.field == TimeField::kFraction)
+            value /= exact::tenTo(6 - static_cast<std::int64_t>(part.width));
+        // The width of these fields includes a minus sign.
+        const bool includesSign =
+            part.field == TimeField::kDay || part.field == TimeField::kFraction;
+        appendPadded(out, value,
+                     part.width - (value < 0 && includesSign && part.width > 0 ? 1 : 0));
+    }
+}
+
 bool TimeFormat::canParse() const
 {
     return std::ranges::none_of(parts_, [](const Part& part) {
-        return part.field == TimeField::kWeek
+        return part.field == TimeField::kWeek || part.field == TimeField::kSecondOfDay
+               || (part.style >= PartStyle::kLastDigits && part.style <= PartStyle::kOrdinalSuffix)
                || (part.field >= TimeField::kIsoYear && part.field <= TimeField::kQuarter);
     });
 }

@@ -13,6 +13,9 @@ public:
         enum class Style : std::uint8_t {
             kLiteral,
             kNumber,
+            kLastDigits,  // as many as `text` has characters
+            kRoman,
+            kOrdinalSuffix,  // of the number before it
             kName,
             kShortName,
             kOffset  // from UTC; `text` is the form of a zero offset
@@ -32,8 +35,16 @@ public:
     // The text changes only at multiples of this many milliseconds.
     std::int64_t resolution() const;
     void append(Bytes& out, std::int64_t ms, std::int64_t micros, std::int64_t offsetMs = 0) const;
+    struct Interval {
+        std::int64_t months = 0;
+        std::int64_t days = 0;
+        std::int64_t micros = 0;
+    };
+    bool fitsIntervals() const;
+    // REQUIRES: fitsIntervals().
+    void appendInterval(Bytes& out, Interval interval) const;
     bool hasOffset() const;
-    // False if the pattern has weeks or quarters.
+    // False if the pattern has weeks, quarters or other parts that are only written.
     bool canParse() const;
     // In microseconds.
     std::optional<std::int64_t> parse(BytesView text) const;

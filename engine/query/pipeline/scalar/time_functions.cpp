@@ -111,9 +111,21 @@ Result<Kernel> prepareIntervalExtract(const Scalar& call)
     });
 }
 
+Result<CalendarSpan> truncationUnit(const Scalar& call)
+{
+    const std::optional<TimeField> field = timeFieldNamed(call.arguments[0].text);
+    if (field == TimeField::kDecade) return CalendarSpan{120};
+    if (field == TimeField::kCentury) return CalendarSpan{1200};
+    return field == TimeField::kMillennium ? CalendarSpan{12'000} : unitSetting(call);
+}
+
 Result<Kernel> prepareTruncate(const Scalar& call)
 {
-    FS_TRY(const CalendarSpan unit, unitSetting(call));
+    const BytesView name = call.arguments[0].text;
+    if (unicode::equalIgnoringAsciiCase(name, "microsecond")
+        || unicode::equalIgnoringAsciiCase(name, "microseconds"))
+        return Kernel([](KernelCall& c) { c.forEachRow([&] { return c.cell(1); }); });
+    FS_TRY(const CalendarSpan unit, truncationUnit(call));
     const std::int64_t period = unit.months > 0 ? kDayMs : std::min(unit.ms, kDayMs);
     if (call.arguments.size() == 2) {
         return Kernel([unit, period](KernelCall& c) {
