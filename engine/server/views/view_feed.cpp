@@ -161,6 +161,7 @@ private:
     void answer(ViewMessage& message, const Reply& reply)
     {
         if (message.kind == ViewMessage::Kind::kRows) return answerReader(message, reply);
+        if (message.kind == ViewMessage::Kind::kSync) return answerSync(message);
         if (message.kind == ViewMessage::Kind::kStatus) message.body = encode(engine_->status());
         if (message.kind == ViewMessage::Kind::kViews) {
             message.number = static_cast<std::uint64_t>(plan_.dialect);
@@ -195,6 +196,27 @@ private:
         tap_->connect(*followed.follower, true);
         followed.follower->start();
         expireReaders(view);
+    }
+
+    // The reader repeats its request until it gets a reply.
+    void answerSync(const ViewMessage& request)
+    {
+        for (auto& [view, followed] : followed_) {
+            if (!followed.readers.contains(request.reader)) continue;
+            const auto reply = followed.lifetime.guard([&readers = followed.readers, request] {
+                const auto found = readers.find(request.reader);
+                if (found == readers.end()) return;
+                const ReaderSession& reader = found->second;
+                if (reader.bytesMax == 0 || !reader.pages.empty()) return;
+                reader.reply(encodeViewMessage({request.kind,
+                                                request.reader,
+                                                reader.next.session,
+                                                reader.next.number,
+                                                {},
+                                                request.bytesMax}));
+            });
+            followed.follower->confirm([this, reply] { strand_.post(reply); });
+        }
     }
 
     void distribute(const JobResult* view, const Result<ViewFollower::Update>& update)

@@ -65,6 +65,18 @@ void ViewFollower::requestCopy()
     });
 }
 
+void ViewFollower::confirm(std::function<void()> published)
+{
+    std::uint64_t offered = 0;
+    const std::lock_guard lock(mutex_);
+    for (const auto& [number, batch] : waiting_)
+        if (batch.frames.size() == batch.parts) offered = number;
+    strand_.post([this, offered, published = std::move(published)] {
+        const std::lock_guard again(mutex_);
+        if (state_ && !awaitsSnapshot_ && !hasGap_ && applied_ >= offered) published();
+    });
+}
+
 void ViewFollower::offer(const SharedFrame& frame)
 {
     const FrameHeader& header = frame.header;

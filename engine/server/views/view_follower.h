@@ -42,6 +42,8 @@ public:
     void start();
     void offer(const SharedFrame& frame);
     void requestCopy();
+    // Calls `published` on the follower's thread if all frames so far are published by then.
+    void confirm(std::function<void()> published);
 
 private:
     struct Batch {

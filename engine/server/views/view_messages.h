@@ -6,20 +6,21 @@
 namespace foreshard {
 
 struct ViewMessage {
-    // A reply has the kind of its request, or for kRows one of the later kinds.
+    // A reply has the kind of its request, or for kRows also kIdle or kFailed.
     enum class Kind : std::uint8_t {
         kViews,
         kStatus,
         kRows,
         kIdle,
-        kFailed
+        kFailed,
+        kSync  // asks which reply has all that the engine has computed so far
     };
     Kind kind = Kind::kViews;
     std::uint64_t reader = 0;   // chosen by the sender of the request
     std::uint64_t session = 0;  // chosen by the feed; a session begins with all rows of the view
     std::uint64_t number = 0;   // of a reply in its session; a request names the next one
     Bytes body = {};
-    std::uint64_t bytesMax = 0;  // of the state that the feed may load
+    std::uint64_t bytesMax = 0;  // of the state that the feed may load; of kSync: its number
     bool commits = false;        // the rows so far are a state of the view
 };
 

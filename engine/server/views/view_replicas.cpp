@@ -73,6 +73,7 @@ struct ViewReplicas::Replica {
         std::uint64_t number = 0;
         Instant askedAt;
         Instant freshUntil;
+        std::uint64_t synced = 0;  // the newest kSync whose rows have arrived
     };
 
     Bytes view;
@@ -80,6 +81,7 @@ struct ViewReplicas::Replica {
     std::vector<Partition> partitions;
     std::vector<std::weak_ptr<Subscriber>> subscribers;
     Instant usedAt;
+    std::uint64_t syncs = 0;
     Status health;
 };
 
@@ -178,6 +180,25 @@ Result<ViewChanges> ViewReplicas::subscribe(const sql::Output& view, std::size_t
     });
 }
 
+Status ViewReplicas::sync(const sql::Output& view, const MayWait& mayWait)
+{
+    Lock lock(mutex_);
+    FS_TRY(const auto replica, open(lock, view, mayWait));
+    const ViewMessage request{
+        .kind = ViewMessage::Kind::kSync, .reader = replica->id, .bytesMax = ++replica->syncs};
+    const auto isSynced = [&](const auto& one) { return one.synced >= request.bytesMax; };
+    const auto ask = [&] {
+        for (std::uint32_t partition = 0; partition < options_.partitions; ++partition)
+            options_.send(partition, encodeViewMessage(request));
+        return mayWait();
+    };
+    FS_TRY_STATUS(ask());
+    FS_TRY_STATUS(await(lock, ask, [&] {
+        return !replica->health.ok() || std::ranges::all_of(replica->partitions, isSynced);
+    }));
+    return replica->health;
+}
+
 Result<std::vector<ClusterSnapshot>> ViewReplicas::status(const MayWait& mayWait)
 {
     Lock lock(mutex_);
@@ -207,7 +228,7 @@ void ViewReplicas::tick()
         std::erase_if(replica->subscribers, [](const auto& one) { return one.expired(); });
         if (replica->subscribers.empty() && now - replica->usedAt > kUnusedViewLasts)
             replicas_.erase(view);
-        if (encodedViews_.find(view) == Bytes::npos)
+        if (views_ && encodedViews_.find(view) == Bytes::npos)
             fail(*replica, {Errc::kUnavailable, "the job has changed: repeat the statement"});
         for (std::uint32_t partition = 0; partition < options_.partitions; ++partition)
             if (now - replica->partitions[partition].askedAt > kAskAgainAfter / 2)
@@ -259,6 +280,8 @@ void ViewReplicas::take(std::uint32_t partition, ViewMessage message)
     }
     if (message.session != own.session) return;
     if (!own.replaces) own.freshUntil = strand_.now() + kStaleAfter;
+    if (message.kind == Kind::kSync && message.number <= own.number && !own.replaces)
+        own.synced = std::max(own.synced, message.bytesMax);
     if (message.kind != Kind::kRows || message.number != own.number) return;
     own.received.emplace_back(std::move(message.body));
     ++own.number;
