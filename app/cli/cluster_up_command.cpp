@@ -7,6 +7,7 @@
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/local_cluster/local_cluster.h"
+#include "engine/server/local_cluster/local_login.h"
 #include "engine/server/partition/partition_options.h"
 
 #include <algorithm>
@@ -24,6 +25,7 @@ struct UpFlags {
     std::uint32_t machines = 0;  // 0: not given
     std::string natsServer;
     std::string pgListen;
+    std::string httpListen;
     std::uint32_t timeout = 60;
     bool keepsFailing = false;
 };
@@ -41,7 +43,10 @@ LocalControls localControlsOf(const UpFlags& flags)
 {
     return {std::chrono::seconds(flags.timeout),
             [](const std::string& text) { say(text, Tone::kWarning); },
-            [] { return waitForSignal(0) != 0; }, flags.pgListen, flags.keepsFailing};
+            [] { return waitForSignal(0) != 0; },
+            flags.pgListen,
+            flags.keepsFailing,
+            flags.httpListen};
 }
 
 // Leaves the replica empty if the job needs a private broker.
@@ -63,9 +68,10 @@ Status useBrokerOfSource(InitFlags& job, const LocalFolder& folder)
 Result<NewLocalCluster> planLocalCluster(const UpFlags& flags, const LocalFolder& folder)
 {
     InitFlags job = flags.job;
-    if (job.roster.settings.empty())
-        return Error{Errc::kInvalid, folder.path + " has no cluster to resume"}.withAdvice(
-            "pass the job with --sql FILE or --config FILE, or use --no-job");
+    if (job.roster.settings.empty()) {
+        job.roster.awaitsJob = true;
+        FS_TRY(job.roster.settings, readJobSettings(job));
+    }
     NewLocalCluster fresh;
     fresh.machines = flags.machines != 0 ? flags.machines : kUsualMachineCount;
     FS_TRY_STATUS(
@@ -139,7 +145,13 @@ std::string nextCommands(const LocalFolder& folder, const MachineFolder& machine
                                       + quotedForShell(machine.localEndpoint())
                                       + " job deploy FILE\n"
                                 : "  Results:  foreshard results" + data;
-    return "The cluster is running. Its logs are in " + folder.path + ".\n"
+    const std::optional<LocalLogin> login = LocalLogin::read(folder);
+    const std::string sql =
+        !login ? ""
+               : "  SQL:      PGPASSFILE=" + quotedForShell(LocalLogin::passwordFile(folder))
+                     + " psql -h " + login->host() + " -p " + login->port() + " -U "
+                     + LocalLogin::kUser + " foreshard\n";
+    return "The cluster is running. Its logs are in " + folder.path + ".\n" + sql
            + "  Status:   foreshard cluster status" + data + use
            + "  Console:  foreshard-console --connect " + quotedForShell(machine.localEndpoint())
            + "\n  Stop:     foreshard cluster down --data " + quotedForShell(folder.path) + '\n';
@@ -192,8 +204,9 @@ Status clusterDown(UpFlags& flags)
 void addUpOptions(CLI::App& command, UpFlags& flags)
 {
     addOption(command, "--sql FILE", flags.job.sql,
-              "the job as SQL statements; not needed to resume");
-    command.add_flag("--no-job", flags.job.roster.awaitsJob, "deploy the job later")
+              "a job as SQL statements; without one, create jobs in psql");
+    command
+        .add_flag("--no-job", flags.job.roster.awaitsJob, "start without a job, also with --config")
         ->excludes("--sql");
     addOption(command, "--machines N", flags.machines, "number of machines (default: 3)")
         ->check(CLI::Range(1U, LocalLayout::kMostMachines));
@@ -207,8 +220,11 @@ void addUpOptions(CLI::App& command, UpFlags& flags)
               "checkpoint storage (default: JetStream, or with Kafka a folder in --data)");
     addOption(command, "--nats-server FILE", flags.natsServer,
               "program of the private broker (default: nats-server on the PATH or in /usr/sbin)");
-    addOption(command, "--pg-listen ADDRESS:PORT", flags.pgListen,
-              "serve the views to PostgreSQL clients on this loopback address");
+    addOption(
+        command, "--pg-listen ADDRESS:PORT", flags.pgListen,
+        "accept PostgreSQL clients on this loopback address (default without a job: a free port)");
+    addOption(command, "--http-listen ADDRESS:PORT", flags.httpListen,
+              "accept rows as POST /tables/NAME on this loopback address");
     command.add_flag("--keep-failing", flags.keepsFailing,
                      "only warn if a partition fails, so that its job can be replaced");
     command.add_flag("--ignore-refusals", flags.job.ignoreRefusals,

@@ -83,6 +83,7 @@ public:
         std::unique_lock<std::mutex> lock(mutex_);
         const Clock::time_point dialedAt = heardAt_ = Clock::now();
         partition_ = command.partition;
+        job_ = command.job;
         const auto patience = kSilenceMax + static_cast<int>(others_) * kSilenceOfMember;
         while (!snapshot_) {
             if (Clock::now() - heardAt_ > patience) return silenceAt(endpoint_);
@@ -92,6 +93,9 @@ public:
         }
         slowness_ = static_cast<int>(
             std::clamp<std::int64_t>((heardAt_ - dialedAt) / kUsualAnswerTime, 1, kSlownessMax));
+        // An engine without a catalog ignores the name, and would answer for its only job.
+        if (!job_.empty() && partition_ == kNoPartition && !snapshot_->dataDirectory.starts_with("job "))
+            return Error{Errc::kInvalid, "--job: this engine has only one job: remove the flag"};
         if (partition_ != kNoPartition && snapshot_->partition != partition_)
             return notPartitioned();
         if (std::holds_alternative<StatusCommand>(command.body)) return Message{*snapshot_};
@@ -158,6 +162,7 @@ private:
         Command status;
         status.body = StatusCommand{};
         status.withoutLeader = withoutLeader_;
+        status.job = job_;
         if (followsRelay_) send(status);
         status.partition = partition_;
         send(status);
@@ -222,6 +227,7 @@ private:
 
     std::string endpoint_;
     std::uint32_t partition_ = kNoPartition;
+    std::string job_;
     bool withoutLeader_ = false;
     std::size_t others_;                              // in the list, beside the first
     ProgressLine waiting_{"ctl", "", errorScreen()};  // e.g. for a restore
@@ -246,6 +252,13 @@ private:
 Result<Message> askEngine(const std::string& endpoint, const WireSecurity& security,
                           const Command& command)
 {
+    // Only the status of a whole job shows that the engine has understood its name.
+    if (!command.job.empty() && command.partition != kNoPartition) {
+        Command status;
+        status.body = StatusCommand{};
+        status.job = command.job;
+        FS_TRY_STATUS(askEngine(endpoint, security, status));
+    }
     FS_TRY_STATUS(checkEndpointList("--connect", endpoint));
     return CtlClient(endpoint, security).ask(command);
 }

@@ -24,6 +24,7 @@
 #include <set>
 #include <thread>
 #include <vector>
+#include <span>
 
 namespace foreshard {
 namespace {
@@ -46,6 +47,7 @@ struct CtlFlags {
     bool lift = false;
     std::uint64_t checkpoint = 0;
     std::string word;
+    std::string job;
     std::string fault = "constant";
     bool faultGiven = false;
     bool noWait = false;
@@ -61,6 +63,7 @@ Result<Message> ask(const CtlFlags& flags, CommandBody body)
     command.dryRun = flags.dryRun;
     command.expectVersion = flags.expectVersion;
     command.partition = flags.partition;
+    command.job = flags.job;
     command.actor = "ctl";
     command.body = std::move(body);
     return askEngine(flags.endpoint, flags.security, command);
@@ -570,6 +573,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     ctl->add_option("--expect-version", flags->expectVersion,
                     "refuse unless the shard map is at this version");
     addOption(*ctl, "--partition N", flags->partition, "address the engine of this partition");
+    CLI::Option* const job = addOption(*ctl, "--job NAME", flags->job, "address the job of this materialized view or sink");
     addShows(*ctl, flags, exitCode);
     addChanges(*ctl, flags, exitCode);
     addAutoscaling(*ctl, flags, exitCode);
@@ -577,8 +581,12 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     addSavepoints(*ctl, flags, exitCode);
     addLoadHistory(*ctl, flags, exitCode);
     const CtlConnection connection{flags->endpoint, flags->security, flags->json, flags->dryRun};
+    const auto all = [ctl] { return ctl->get_subcommands([](const CLI::App*) { return true; }); };
+    const std::size_t forAnyJob = all().size();
     addCtlJobCommands(*ctl, connection, exitCode);
     addCtlOnCallCommands(*ctl, connection, exitCode);
+    for (const std::vector<CLI::App*> commands = all(); CLI::App* const one : std::span(commands).subspan(forAnyJob))
+        one->excludes(job);
     ctl->add_subcommand("tail", "show recent input records and output rows")
         ->callback([flags, &exitCode] { exitCode = tell(*flags, TailCommand{}); });
     CLI::App* command = ctl->add_subcommand("locate", "find a record or a key");

@@ -53,7 +53,7 @@ Result<ServedEngine> startServedEngine(EngineHostOptions options, const pg::Serv
         [feed, to = server.get()](std::uint32_t partition, SharedBytes message) {
             feed->request(std::move(message), std::bind_front(&pg::Server::receive, to, partition));
         },
-        log);
+        log, nullptr);
     // The feed stops replying before the deleter releases the server.
     return ServedEngine{std::move(host), {server.get(), [feed, server](void*) { feed->stop(); }}};
 }

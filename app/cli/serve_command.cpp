@@ -28,6 +28,7 @@ struct ServeFlags {
     bool exitWithStdin = false;
     std::optional<std::uint32_t> worker;
     Epoch epoch;
+    std::string jobData;
 };
 
 // Every connection of a machine takes five.
@@ -41,9 +42,8 @@ void allowMoreFiles()
 }
 
 // The messages of a service are all that tells of it while no leader answers.
-LogSink logFor(bool verbose, std::optional<std::uint32_t> worker)
+LogSink logFor(bool verbose, const std::string& prefix)
 {
-    const std::string prefix = worker ? partitionName(*worker) + ": " : "";
     return [verbose, prefix](LogLevel level, LogLine line) {
         const bool usual =
             level >= LogLevel::kWarning
@@ -86,6 +86,16 @@ void addElasticOptions(CLI::App& command, ServeFlags& flags)
                      "exit immediately when standard input is closed");
 }
 
+Status serveWorker(MachineOptions options, const ServeFlags& flags)
+{
+    if (!flags.jobData.empty()) options.folder = {flags.jobData, options.folder.path};
+    const Result<Membership> here = options.folder.read();
+    const bool namesWorker = here.ok() && here->roster.partitions != 0;
+    const std::string prefix = (options.job.empty() ? "" : "job " + options.job + ": ") + partitionName(*flags.worker) + ": ";
+    options.log = keepLogInFile(options.folder.home(), prefix, logFor(options.verbose, namesWorker ? prefix : ""));
+    return runWorker(options, *flags.worker);
+}
+
 Status serve(ServeFlags& flags)
 {
     blockSignals();
@@ -97,14 +107,13 @@ Status serve(ServeFlags& flags)
     FS_TRY(std::unique_ptr<MetricsServer> metrics, MetricsServer::listen(flags.metrics));
     options.metrics = metrics.release();  // lives as long as the process
     options.readSettings = [](const Bytes& settings) { return runWordsOf(settings); };
-    const Result<Membership> here = options.folder.read();
-    const bool namesWorker = here.ok() && here->roster.partitions != 0;
-    options.log = logFor(options.verbose, namesWorker ? flags.worker : std::nullopt);
-    if (flags.worker) {
-        options.log = keepLogInFile(options.folder.path, partitionName(*flags.worker) + ": ",
-                                    options.log);
-        return runWorker(options, *flags.worker);
-    }
+    options.writeSettings = [](const Bytes& lines, const std::string& plan) {
+        Bytes settings = "[run]\n" + lines + kCurrentRulesLine;
+        if (!plan.empty()) addStoredPlan(settings, plan);
+        return settings;
+    };
+    if (flags.worker) return serveWorker(std::move(options), flags);
+    options.log = logFor(options.verbose, {});
     FS_TRY(std::unique_ptr<pg::Server> server, pg::Server::listen(flags.serving));
     options.pgServer = server.release();
     options.stopAsked = [asked = std::make_shared<bool>(false)] {
@@ -147,6 +156,12 @@ void addServeCommand(CLI::App& app, int&)
     command->add_flag("--no-deploy", machine.refusesTasks,
                       "do not let consoles and ctl deploy, roll back, back up or stop the job");
     addPgOptions(*command, flags->serving);
+    addOption(*command, "--pg-operators FILE", flags->serving.operatorsFile,
+              "lines of NAME:PASSWORD, for the logins that may create objects and push rows")
+        ->needs("--pg-listen");
+    addOption(*command, "--http-listen ADDRESS:PORT", flags->serving.httpAddress,
+              "accept rows as POST /tables/NAME on this address, with the logins of --pg-operators")
+        ->needs("--pg-operators");
     addElasticOptions(*command, *flags);
     command
         ->add_option("--protocol", machine.protocol, "for tests: advertise this protocol version")
@@ -160,6 +175,8 @@ void addServeCommand(CLI::App& app, int&)
                   "internal: a machine starts the worker of this partition");
     addOption(*command, "--epoch N", flags->epoch.value, "internal: the worker's first epoch")
         ->needs(worker);
+    addOption(*command, "--job NAME", machine.job, "internal: the worker's job")->needs(worker);
+    addOption(*command, "--job-data DIR", flags->jobData, "internal: the folder of that job")->needs(worker);
     command->add_flag("-v,--verbose", machine.verbose, "log every state change on standard error");
     command->callback([flags] {
         const Status status = serve(*flags);

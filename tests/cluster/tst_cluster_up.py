@@ -180,7 +180,8 @@ class ClusterUp(ProgramTest):
                              for row in map(json.loads, orders.lines)])
 
     def test_invalid_input_creates_nothing(self):
-        self.assertIn("no cluster to resume", self.up(code=2).stderr)
+        self.assertIn("install the package nats-server",
+                      self.up("--nats-server", "missing", code=2).stderr)
         self.assertIn("install the package nats-server",
                       self.up("--sql", "job.sql", "--nats-server", "missing", code=2).stderr)
         self.assertIn("was not created by",

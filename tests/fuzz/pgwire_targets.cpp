@@ -1,8 +1,10 @@
 // What a client of --pg-listen sends, before and after its login.
 #include "engine/server/pgwire/login.h"
+#include "engine/server/pgwire/row_input.h"
 #include "engine/server/pgwire/session.h"
 #include "engine/server/pgwire/system_tables.h"
 #include "engine/server/pgwire/values.h"
+#include "engine/server/tables/row_codec.h"
 #include "engine/server/views/view_messages.h"
 #include "tests/fuzz/fuzz_target.h"
 
@@ -154,6 +156,49 @@ std::vector<Bytes> pgValueSeeds()
             "\0\0\0\1\0\0\0\0\0\0\0\x17\0\0\0\1\0\0\0\1\0\0\0\4\0\0\0\7"s};
 }
 
+// The first byte chooses the form. What a table accepts must come back from its stream unchanged.
+void runPushedRows(BytesView input)
+{
+    if (input.empty()) return;
+    const auto form = static_cast<unsigned char>(input[0]);
+    pg::RowInput rows;
+    rows.format.isCsv = form % 4 == 1;
+    rows.format.isBinary = form % 4 == 2;
+    rows.format.hasHeader = rows.isHeaderBinding = rows.format.isCsv && (form & 4U) != 0;
+    rows.isJson = form % 4 == 3;
+    sql::Output table = sampleView();
+    table.columns.push_back({"j", {sql::TypeKind::kJson, 0, sql::TypeForm::kJsonb}});
+    if ((form & 8U) != 0) table.primaryKey.clear();
+    const RowCodec codec(table);
+    const auto take = [&codec](const std::vector<pg::InputValue>& values) -> Status {
+        using Kind = pg::InputValue::Kind;
+        Bytes row;
+        for (std::size_t i = 0; i < values.size(); ++i) {
+            const auto& [kind, text] = values[i];
+            FS_TRY(const Bytes cell, kind == Kind::kText   ? codec.cellOfText(i, text, {})
+                                     : kind == Kind::kJson ? codec.cellOfJson(i, text, {})
+                                                           : codec.nullCell(i));
+            row += cell;
+        }
+        FS_CHECK(codec.editOf(codec.messageOf({{}, row}, {})).value().after == row);
+        return {};
+    };
+    static_cast<void>(pg::readInputRows(rows, input.substr(1), table.columns, take));
+    static_cast<void>(codec.editOf(input.substr(1)));
+    static_cast<void>(WriteMark::of(input.substr(1)));
+}
+
+std::vector<Bytes> pushedRowSeeds()
+{
+    return {
+        "01\ta\\tb\\x41\\101\t1.5\t2026-01-01 10:00\t\\N\n\\.\n",
+        "5s,k,j\r\n\"a\"\"\n\",1,\"{\"\"a\"\": 1}\"\r\n",
+        '2' + Bytes(pg::kBinaryCopySignature) + "\0\5\0\0\0\x08\0\0\0\0\0\0\0\7"s
+            + Bytes(18, '\xFF'),
+        R"(;{"k": 1, "s": "\u00e9", "j": {"a": [null]}} [{"d": "2.5", "t": "2026-01-01T10:00Z"}])",
+        R"(0{"_write":"1 2 0","op":"d","before":{"k":1,"s":"","d":null,"t":null,"j":"[]"}})"};
+}
+
 void runViewMessage(BytesView input)
 {
     const std::optional<ViewMessage> message = decodeViewMessage(input);
@@ -174,6 +219,7 @@ std::vector<FuzzTarget> pgwireTargets()
 {
     return {{"pg-login", runPgLogin, pgLoginSeeds},
             {"pg-session", runPgSession, pgSessionSeeds},
+            {"pushed-rows", runPushedRows, pushedRowSeeds},
             {"pg-value", runPgValue, pgValueSeeds},
             {"view-message", runViewMessage, viewMessageSeeds}};
 }

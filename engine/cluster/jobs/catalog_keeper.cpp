@@ -52,7 +52,8 @@ void CatalogKeeper::writeFrom(std::size_t part)
     const bool isHead = offset >= writing_.size();
     BlobWritten blob{kCatalogHeadKey, encodeFields(CatalogHead{version_ + 1, part})};
     if (!isHead)
-        blob = {keyOfPart(version_ + 1, part), writing_.substr(offset, BlobWritten::kValueBytesMax)};
+        blob = {keyOfPart(version_ + 1, part),
+                writing_.substr(offset, BlobWritten::kValueBytesMax)};
     const auto done = [this, part, isHead](const Result<ControlLog::Applied>& stored) {
         if (!stored.ok()) {
             if (!isHead) writing_.clear();

@@ -1,6 +1,7 @@
 #include "engine/cluster/jobs/job_catalog.h"
 
 #include "engine/common/model/scaling/field_codec.h"
+#include "engine/query/pipeline/sql_state.h"
 
 #include <algorithm>
 #include <set>
@@ -9,11 +10,13 @@ namespace foreshard {
 
 inline auto fieldsOf(CatalogJob& v)
 {
-    return std::tie(v.generation, v.sinkStream, v.since, v.partitions, v.stages, v.settings, v.streams);
+    return std::tie(v.generation, v.sinkStream, v.since, v.partitions, v.stages, v.settings,
+                    v.streams, v.backfill);
 }
 inline auto fieldsOf(CatalogObject& v)
 {
-    return std::tie(v.id, v.kind, v.schema, v.name, v.definition, v.options, v.reads, v.shape, v.stream, v.job);
+    return std::tie(v.id, v.kind, v.schema, v.name, v.definition, v.options, v.target, v.reads,
+                    v.shape, v.stream, v.job);
 }
 inline auto fieldsOf(DroppedStorage& v) { return std::tie(v.stream, v.job); }
 inline auto fieldsOf(JobCatalog& v) { return std::tie(v.version, v.changes, v.objects, v.dropped); }
@@ -23,24 +26,26 @@ namespace {
 constexpr std::size_t kRememberedChanges = 256;
 constexpr std::size_t kObjectsMax = 2000;
 
-std::string titleOf(const JobCatalog& catalog, const CatalogObject& object)
-{
-    return std::string(nameOf(object.kind)) + " \"" + catalog.fullName(object) + '"';
-}
-
 Error droppedMeanwhile()
 {
-    return Error{Errc::kBusy, "another session has dropped an object that the statement needs"}
-        .withAdvice("repeat the statement");
+    return sql::withState(
+        sql::SqlState::kSerializationFailure,
+        Error{Errc::kBusy, "another session has dropped an object that the statement needs"}
+            .withAdvice("repeat the statement"));
 }
 
-Status checkFreeName(const JobCatalog& catalog, const CatalogObject& object, const std::string& name)
+Status checkFreeName(const JobCatalog& catalog, const CatalogObject& object,
+                     const std::string& name)
 {
-    const CatalogObject* const same =
-        catalog.find(object.schema, name, object.kind == ObjectKind::kFunction);
+    const CatalogObject* const same = catalog.find(object.schema, name, object.kind);
     if (same == nullptr) return {};
-    return Error{Errc::kInvalid, titleOf(catalog, *same) + " already exists"}.withAdvice(
-        "choose another name, or drop it first");
+    const sql::SqlState state = object.kind == ObjectKind::kSchema ? sql::SqlState::kDuplicateSchema
+                                : nameGroupOf(object.kind) == ObjectKind::kTable
+                                    ? sql::SqlState::kDuplicateTable
+                                    : sql::SqlState::kDuplicateObject;
+    return sql::withState(
+        state, Error{Errc::kInvalid, catalog.titleOf(*same) + " already exists"}.withAdvice(
+                   "choose another name, or drop it first"));
 }
 
 }  // namespace
@@ -51,13 +56,26 @@ const CatalogObject* JobCatalog::find(ObjectId id) const
     return found == objects.end() ? nullptr : &*found;
 }
 
-const CatalogObject* JobCatalog::find(ObjectId schema, const std::string& name, bool isFunction) const
+const CatalogObject* JobCatalog::find(ObjectId schema, const std::string& name,
+                                      ObjectKind kind) const
 {
     const auto found = std::ranges::find_if(objects, [&](const CatalogObject& one) {
         return one.schema == schema && one.name == name
-               && (one.kind == ObjectKind::kFunction) == isFunction;
+               && nameGroupOf(one.kind) == nameGroupOf(kind);
     });
     return found == objects.end() ? nullptr : &*found;
+}
+
+const CatalogObject* JobCatalog::ownerOfJob(std::uint64_t generation) const
+{
+    const auto found = std::ranges::find(
+        objects, generation, [](const CatalogObject& one) { return one.job.generation; });
+    return generation == 0 || found == objects.end() ? nullptr : &*found;
+}
+
+std::string JobCatalog::titleOf(const CatalogObject& object) const
+{
+    return std::string(nameOf(object.kind)) + " \"" + fullName(object) + '"';
 }
 
 std::string JobCatalog::fullName(const CatalogObject& object) const
@@ -105,6 +123,12 @@ Status JobCatalog::rename(ObjectId id, const std::string& name)
     const auto object = std::ranges::find(objects, id, &CatalogObject::id);
     if (object == objects.end()) return droppedMeanwhile();
     FS_TRY_STATUS(checkFreeName(*this, *object, name));
+    if (object->kind == ObjectKind::kFunction && !dependentsOf(id).empty())
+        return sql::withState(sql::SqlState::kDependentObjects,
+                              Error{Errc::kInvalid, "cannot rename " + titleOf(*object) + ": "
+                                                        + titleOf(*dependentsOf(id).front())
+                                                        + " calls it by its name"}
+                                  .withAdvice("drop that first"));
     object->name = name;
     return {};
 }
@@ -116,9 +140,11 @@ Status JobCatalog::drop(ObjectId id, bool cascades)
     std::set<ObjectId> ids{id};
     for (const CatalogObject* const dependent : dependentsOf(id)) {
         if (!cascades)
-            return Error{Errc::kInvalid, "cannot drop " + titleOf(*this, *object) + ": "
-                                             + titleOf(*this, *dependent) + " depends on it"}
-                .withAdvice("drop that first, or add CASCADE");
+            return sql::withState(
+                sql::SqlState::kDependentObjects,
+                Error{Errc::kInvalid, "cannot drop " + titleOf(*object) + ": " + titleOf(*dependent)
+                                          + " depends on it"}
+                    .withAdvice("drop that first, or add CASCADE"));
         ids.insert(dependent->id);
     }
     for (CatalogObject& one : objects)
@@ -130,7 +156,6 @@ Status JobCatalog::drop(ObjectId id, bool cascades)
 void JobCatalog::discardStorage(CatalogObject& object)
 {
     DroppedStorage storage{std::exchange(object.stream, 0), std::exchange(object.job, {})};
-    storage.job.settings.clear();
     if (storage.stream != 0 || storage.job.generation != 0) dropped.push_back(std::move(storage));
 }
 

@@ -21,19 +21,28 @@ enum class ObjectKind : std::uint8_t {
     kView,
     kMaterializedView,
     kSink,
-    kFunction
+    kFunction,
+    kSecret
 };
 template <>
-inline constexpr std::array kNames<ObjectKind> = {"schema", "table", "view", "materialized view", "sink", "function"};
+inline constexpr std::array kNames<ObjectKind> = {
+    "schema", "table", "view", "materialized view", "sink", "function", "secret"};
+
+// Tables, views and sinks share their names.
+constexpr ObjectKind nameGroupOf(ObjectKind kind)
+{
+    return kind >= ObjectKind::kTable && kind <= ObjectKind::kSink ? ObjectKind::kTable : kind;
+}
 
 struct CatalogJob {
     std::uint64_t generation = 0;  // names its logs and checkpoints; 0: the object has no job
     std::uint64_t sinkStream = 0;
     std::uint64_t since = 0;  // the first version of the catalog that has the job
     std::uint32_t partitions = 0;
-    std::uint32_t stages = 0;  // that may have shuffle logs
-    Bytes settings = {};       // as in Roster
-    std::vector<std::uint64_t> streams = {};  // of each source table; 0: the table has a connector
+    std::uint32_t stages = 0;                  // that may have shuffle logs
+    Bytes settings = {};                       // as in Roster
+    std::vector<std::uint64_t> streams = {};   // of each source table; 0: the table has a connector
+    std::vector<std::uint64_t> backfill = {};  // the messages that each had when the job began
 };
 
 struct CatalogObject {
@@ -41,9 +50,11 @@ struct CatalogObject {
     ObjectKind kind = ObjectKind::kSchema;
     ObjectId schema = 0;  // 0 for a schema
     std::string name = {};
-    // A query, in which "#ID" names an object. Of a table or function: the text after its name.
+    // A query, a table's list of columns, the text after a function's name, or a secret's value.
+    // Here and in the next two, "#ID" names an object.
     std::string definition = {};
-    std::string options = {};  // of a job or its sink, without the parentheses
+    std::string options = {};  // of a job and a connector, without the parentheses
+    std::string target = {};   // of a sink that writes to a table, with any list of columns
     std::vector<ObjectId> reads = {};
     Bytes shape = {};          // see encodeView()
     std::uint64_t stream = 0;  // that has the rows of a table without a connector
@@ -53,7 +64,7 @@ struct CatalogObject {
 // What a dropped object has left in the broker and the repository.
 struct DroppedStorage {
     std::uint64_t stream = 0;
-    CatalogJob job = {};  // without settings
+    CatalogJob job = {};
 };
 
 struct JobCatalog {
@@ -68,8 +79,9 @@ struct JobCatalog {
 
     // Null if there is none.
     const CatalogObject* find(ObjectId id) const;
-    // Tables, views and sinks share their names. Schemas have the schema 0.
-    const CatalogObject* find(ObjectId schema, const std::string& name, bool isFunction = false) const;
+    // In the nameGroupOf() the kind. Schemas have the schema 0.
+    const CatalogObject* find(ObjectId schema, const std::string& name, ObjectKind kind) const;
+    const CatalogObject* ownerOfJob(std::uint64_t generation) const;
     // With its schema, unless that is public.
     std::string fullName(const CatalogObject& object) const;
     // All that need the object, directly or not, in the order of `objects`.
@@ -79,6 +91,8 @@ struct JobCatalog {
     Status add(CatalogObject object);
     Status rename(ObjectId id, const std::string& name);
     Status drop(ObjectId id, bool cascades);
+    // "table \"orders\""
+    std::string titleOf(const CatalogObject& object) const;
     // The storage is deleted some time after this version is committed.
     void discardStorage(CatalogObject& object);
     // Makes this draft the next version.

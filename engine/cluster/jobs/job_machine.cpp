@@ -23,7 +23,8 @@ public:
     void send(const std::string& from, const std::string& to, SharedBytes message) override
     {
         const bool isForMachine = to.starts_with(kAgent) || to.starts_with(kRouter);
-        if (!isForMachine && to != kCoordinator) return machine_.door().send(from, to, std::move(message));
+        if (!isForMachine && to != kCoordinator)
+            return machine_.door().send(from, to, std::move(message));
         // An empty machine name stands for the leader.
         const std::size_t name = isForMachine ? to.find('/') + 1 : to.size();
         machine_.services().send(
@@ -36,8 +37,10 @@ public:
         const auto handler = handlers_.find(traffic.to);
         if (handler == handlers_.end()) return;
         const Handler handle = handler->second;
-        if (traffic.to == kCoordinator) handle(kAgent + sender.name, std::move(traffic.message));
-        else if (traffic.to == kRouter) handle(kRouter + sender.name, std::move(traffic.message));
+        if (traffic.to == kCoordinator)
+            handle(kAgent + sender.name, std::move(traffic.message));
+        else if (traffic.to == kRouter)
+            handle(kRouter + sender.name, std::move(traffic.message));
         // The agent ignores the tables of earlier terms.
         else if (traffic.to == kAgent && sender.is(MachineRole::kControl))
             handle(kCoordinator, std::move(traffic.message));
@@ -123,12 +126,13 @@ void JobMachine::lead(const CoordinatorPort& leader)
     const Roster& cluster = leader.keeper.roster();
     roster_.machines = cluster.machines;
     roster_.dataFormat = cluster.dataFormat;
-    if (coordinator_ && !coordinator_->hasFailed()) return;
+    if ((coordinator_ && !coordinator_->hasFailed()) || !leader.keeper.isReady()) return;
     resign();
     log_ = std::make_unique<Log>(leader.log, roster_.generation);
     control_.member = log_.get();
     control_.machines = [&keeper = leader.keeper] { return keeper.machines(); };
-    auto started = Coordinator::start(env_, leader.keeper, control_, 0, {&machine_.loads(), &roster_});
+    auto started =
+        Coordinator::start(env_, leader.keeper, control_, 0, {&machine_.loads(), &roster_});
     if (!started.ok()) return control_.log(LogLevel::kWarning, started.error().message);
     coordinator_ = std::move(*started);
     coordinator_->serve(router_.services(), {makeOverviewService, makeEventService});

@@ -12,13 +12,6 @@ namespace {
 constexpr Nanos kAskForCatalogEvery = 1s;
 constexpr Nanos kAskForFirstCatalogEvery = 200ms;
 
-const CatalogObject* objectOfJob(const JobCatalog& catalog, std::uint64_t generation)
-{
-    const auto found = std::ranges::find(catalog.objects, generation,
-                                         [](const CatalogObject& one) { return one.job.generation; });
-    return found == catalog.objects.end() ? nullptr : &*found;
-}
-
 // A job is in the state of its first partition that does not run.
 JobState stateOfJob(std::uint64_t generation, const ClusterSnapshot& status)
 {
@@ -77,7 +70,7 @@ public:
     {
         if (!keeper_) return;
         for (const auto& [generation, job] : set_.jobs_)
-            objectOfJob(*set_.catalog_, generation) != nullptr ? job->lead(port_) : job->resign();
+            set_.catalog_->ownerOfJob(generation) != nullptr ? job->lead(port_) : job->resign();
     }
 
 private:
@@ -113,11 +106,13 @@ private:
         for (const auto& [key, value] : port_.log.state().blobs) {
             if (!key.starts_with(kJobBlobPrefix)) continue;
             std::uint64_t generation = 0;
-            std::from_chars(key.data() + kJobBlobPrefix.size(), key.data() + key.size(), generation);
-            if (objectOfJob(*set_.catalog_, generation) != nullptr) continue;
+            std::from_chars(key.data() + kJobBlobPrefix.size(), key.data() + key.size(),
+                            generation);
+            if (set_.catalog_->ownerOfJob(generation) != nullptr) continue;
             isRemoving_ = true;
-            return port_.log.propose(BlobWritten{key, {}}, 0,
-                                     lifetime_.guard([this](const auto& /*outcome*/) { isRemoving_ = false; }));
+            return port_.log.propose(
+                BlobWritten{key, {}}, 0,
+                lifetime_.guard([this](const auto& /*outcome*/) { isRemoving_ = false; }));
         }
     }
 
@@ -141,16 +136,18 @@ void JobSet::start(PartitionMachine& machine)
 {
     machine_ = &machine;
     Strand& strand = machine.env().strand;
-    listeners_ = {
-        machine.services().listen(kCatalogService, strand, std::bind_front(&JobSet::takeNews, this)),
-        machine.services().listen(kJobTrafficService, strand, std::bind_front(&JobSet::takeTraffic, this))};
+    listeners_ = {machine.services().listen(kCatalogService, strand,
+                                            std::bind_front(&JobSet::takeNews, this)),
+                  machine.services().listen(kJobTrafficService, strand,
+                                            std::bind_front(&JobSet::takeTraffic, this))};
     tick();
 }
 
 JobMachine& JobSet::add(const CatalogJob& job, PartitionWorkers& workers, LogSink log)
 {
     auto& added = jobs_[job.generation] = std::make_unique<JobMachine>(
-        *machine_, options_.self, rosterOfJob(machine_->door().roster(), job), workers, std::move(log));
+        *machine_, options_.self, rosterOfJob(machine_->door().roster(), job), workers,
+        std::move(log));
     machine_->env().strand.post(lifetime_.guard([this] {
         if (leader_ != nullptr) leader_->coordinate();
     }));
@@ -177,7 +174,8 @@ void JobSet::tick()
 
 const Machine* JobSet::senderOf(const ServicePeer& from)
 {
-    return from.partition == kNoPartition ? machineNamed(machine_->door().roster(), from.machine) : nullptr;
+    return from.partition == kNoPartition ? machineNamed(machine_->door().roster(), from.machine)
+                                          : nullptr;
 }
 
 void JobSet::takeNews(const ServicePeer& from, const SharedBytes& bytes)
@@ -210,7 +208,8 @@ Result<bool> JobSet::divert(const std::string& client, const Command& command)
 {
     const CommandBody& body = command.body;
     if (command.job.empty()) {
-        if (!std::holds_alternative<DrainCommand>(body) && !std::holds_alternative<CordonCommand>(body))
+        if (!std::holds_alternative<DrainCommand>(body)
+            && !std::holds_alternative<CordonCommand>(body))
             return false;
         for (const auto& [generation, job] : jobs_)
             if (job->coordinator() != nullptr) job->coordinator()->repeat(command);
@@ -233,7 +232,8 @@ bool JobSet::drain(const Machine& machine)
 {
     bool areDrained = true;
     for (const auto& [generation, job] : jobs_)
-        if (job->coordinator() != nullptr && !job->coordinator()->drain(machine)) areDrained = false;
+        if (job->coordinator() != nullptr && !job->coordinator()->drain(machine))
+            areDrained = false;
     return areDrained;
 }
 

@@ -46,7 +46,7 @@ private:
     Options options_;
     PartitionMachine* machine_ = nullptr;
     Leader* leader_ = nullptr;
-    SharedJobCatalog catalog_;  // null until a leader has answered
+    SharedJobCatalog catalog_;                                   // null until a leader has answered
     std::map<std::uint64_t, std::unique_ptr<JobMachine>> jobs_;  // by generation
     std::vector<std::shared_ptr<void>> listeners_;
     Lifetime lifetime_;

@@ -38,6 +38,8 @@ constexpr auto kStateCodes = std::to_array<std::pair<SqlState, const char*>>({
     {SqlState::kUntranslatable, "22P05"},
     {SqlState::kNotNullViolation, "23502"},
     {SqlState::kUniqueViolation, "23505"},
+    {SqlState::kSerializationFailure, "40001"},
+    {SqlState::kUndefinedSavepoint, "3B001"},
 });
 
 }  // namespace

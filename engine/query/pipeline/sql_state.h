@@ -41,7 +41,9 @@ enum class SqlState : std::uint8_t {
     kInvalidEncoding,
     kUntranslatable,
     kNotNullViolation,
-    kUniqueViolation
+    kUniqueViolation,
+    kSerializationFailure,
+    kUndefinedSavepoint
 };
 
 Error withState(SqlState state, Error error);

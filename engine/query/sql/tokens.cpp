@@ -7,6 +7,8 @@
 namespace foreshard::sql::planner {
 namespace {
 
+constexpr std::size_t kInsertTokensMax = 1'000'000;
+
 bool isDigit(char c) { return c >= '0' && c <= '9'; }
 
 bool isLetter(char c)
@@ -30,15 +32,28 @@ public:
         int depth = 0;
         do {
             FS_TRY(Token token, next());
-            if (tokens.size() > kStatementTokensMax)
-                return tooLargeAt(tokens.front().at, "the statement", kStatementTokensMax,
-                                  "tokens");
+            const std::size_t limit =
+                isClientInsert(tokens) ? kInsertTokensMax : kStatementTokensMax;
+            if (tokens.size() > limit)
+                return tooLargeAt(tokens.front().at, "the statement", limit, "tokens");
             if (token.is(")") || token.is("]")) --depth;
             token.depth = depth;
             if (token.is("(") || token.is("[")) ++depth;
             tokens.push_back(std::move(token));
         } while (tokens.back().kind != Token::Kind::kEnd);
         return {};
+    }
+
+    // Its rows are read without the parser.
+    bool isClientInsert(const Tokens& tokens) const
+    {
+        return allowsParameters_ && !tokens.empty() && tokens.front().is("insert");
+    }
+
+    bool beginsWithClientInsert() const
+    {
+        Result<Token> first = Lexer(*this).next();
+        return first.ok() && isClientInsert({std::move(*first)});
     }
 
 private:
@@ -164,8 +179,9 @@ private:
 Status splitStatements(std::string_view text, std::vector<Tokens>& statements,
                        bool allowsParameters)
 {
-    if (text.size() > kTextBytesMax) return tooLargeAt({1, 1}, "the SQL", kTextBytesMax, "bytes");
     for (Lexer lexer(text, allowsParameters); !lexer.done();) {
+        if (text.size() > kTextBytesMax && statements.empty() && !lexer.beginsWithClientInsert())
+            return tooLargeAt({1, 1}, "the SQL", kTextBytesMax, "bytes");
         FS_TRY_STATUS(lexer.readStatement(statements.emplace_back()));
         if (statements.back().size() == 1) statements.pop_back();
     }

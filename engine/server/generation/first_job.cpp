@@ -6,18 +6,11 @@
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/server_trials.h"
 
-#include <filesystem>
-
 namespace foreshard {
 
 Status checkFileExists(const NextGeneration& next, const SourceUri& uri)
 {
-    const bool isPath = uri.kind == SourceKind::kFile && !uri.isColumnar()
-                        && uri.path.find_first_of("*?[{") == std::string::npos;
-    std::error_code unknown;
-    if (!isPath || next.words.follow || std::filesystem::exists(uri.path, unknown)) return {};
-    return Error{Errc::kNotFound, "it does not exist on machine " + next.cluster.here.self.name}
-        .withAdvice("use a path that every machine can read");
+    return checkSourceFile(uri, next.words, next.cluster.here.self.name);
 }
 
 Result<std::vector<std::string>> checkFirstJob(const NextGeneration& next)

@@ -70,14 +70,7 @@ Status GenerationNote::write(const MachineFolder& folder) const
 Status GenerationNote::deleteGeneration(const Roster& roster) const
 {
     FS_CHECK(generation != storageOf(roster));
-    std::vector<std::string> logs;
-    for (std::uint32_t i = 0; i < partitions; ++i) {
-        FS_TRY_STATUS(deleteRepository(roster.checkpoints, partitionStream(generation, i)));
-        logs.push_back("p-" + std::to_string(i));
-        for (const std::uint32_t stage : shuffles)
-            logs.push_back("s-" + std::to_string(stage) + '-' + std::to_string(i));
-    }
-    return deleteBrokerLogs(roster.replica, generation, logs);
+    return deleteJobStorage(roster, generation, partitions, shuffles);
 }
 
 }  // namespace foreshard

@@ -7,6 +7,7 @@
 #include "engine/server/deploy/task_folder.h"
 #include "engine/server/host/program_paths.h"
 #include "engine/server/local_cluster/launcher.h"
+#include "engine/server/local_cluster/local_login.h"
 #include "engine/server/local_cluster/readiness.h"
 #include "engine/server/machine/cluster_client.h"
 
@@ -71,18 +72,34 @@ private:
         members_.push_back(member);
         const LocalService service = folder_.machineService(index);
         FS_TRY(const std::optional<pid_t> running, service.runningProcess());
-        const bool servesViews = indexes_.size() == 1 && !controls_.pgListen.empty();
-        if (running && servesViews)
-            controls_.warn("--pg-listen is not applied: " + service.name
+        const bool isFirst = indexes_.size() == 1;
+        if (running && isFirst && !(controls_.pgListen + controls_.httpListen).empty())
+            controls_.warn(std::string(controls_.pgListen.empty() ? "--http-listen" : "--pg-listen")
+                           + " is not applied: " + service.name
                            + " is already running: run `foreshard cluster down` first");
         if (running) return {};
         std::vector<std::string> command{commandLineProgram(), "serve", "--data",
                                          folder_.machine(index).path};
-        if (servesViews) command.insert(command.end(), {"--pg-listen", controls_.pgListen});
+        if (isFirst) FS_TRY_STATUS(addClientFlags(command));
         const std::uint32_t machines = stored_.layout.machines;
         if (index == 0 && !stored_.roster.awaitsJob && !folder_.hasJoined(machines - 1))
             command.insert(command.end(), {"--await-machines", std::to_string(machines)});
         return launcher_.startMachine(service, std::move(command));
+    }
+
+    Status addClientFlags(std::vector<std::string>& command)
+    {
+        std::string address = controls_.pgListen;
+        if (stored_.roster.awaitsJob || !controls_.httpListen.empty()
+            || LocalLogin::read(folder_)) {
+            FS_TRY(login_, LocalLogin::prepare(folder_, address));
+            address = login_.address;
+            command.insert(command.end(), {"--pg-operators", LocalLogin::operatorsFile(folder_)});
+        }
+        if (!address.empty()) command.insert(command.end(), {"--pg-listen", address});
+        if (!controls_.httpListen.empty())
+            command.insert(command.end(), {"--http-listen", controls_.httpListen});
+        return {};
     }
 
     // Asks the leader until it answers.
@@ -167,6 +184,7 @@ private:
     std::vector<std::uint32_t> indexes_;  // of the running machines
     std::vector<Machine> members_;        // the same machines
     std::vector<ReservedPort> ports_;
+    LocalLogin login_;
     std::optional<std::chrono::steady_clock::time_point> spreadBy_;
     bool warned_ = false;
 };

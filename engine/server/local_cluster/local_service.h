@@ -18,6 +18,7 @@ struct LocalControls {
     std::function<bool()> stopAsked;  // does not wait
     std::string pgListen = {};        // for the first machine
     bool keepsFailing = false;        // a failing partition does not fail the start
+    std::string httpListen = {};      // for the first machine
 };
 
 struct LocalService {

@@ -8,13 +8,14 @@
 
 namespace foreshard {
 
-Result<ReservedPort> ReservedPort::reserve()
+Result<ReservedPort> ReservedPort::reserve(std::uint16_t wanted)
 {
     UniqueFd holder(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
     const int on = 1;
     sockaddr_in bound{};
     bound.sin_family = AF_INET;
     bound.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    bound.sin_port = htons(wanted);
     auto* const generic = reinterpret_cast<sockaddr*>(&bound);
     socklen_t size = sizeof(bound);
     if (!holder.valid()

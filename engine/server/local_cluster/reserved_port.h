@@ -9,7 +9,8 @@
 namespace foreshard {
 
 struct ReservedPort {
-    static Result<ReservedPort> reserve();
+    // `wanted` is 0 for any port.
+    static Result<ReservedPort> reserve(std::uint16_t wanted = 0);
 
     UniqueFd holder;
     std::string address;  // "127.0.0.1:PORT"

@@ -130,7 +130,7 @@ Result<Membership> MachineFolder::read() const
 
 Status MachineFolder::keep(const Roster& roster) const
 {
-    FS_TRY_STATUS(allowMachines(keys(), keysOf(roster)));
+    if (machinePath.empty()) FS_TRY_STATUS(allowMachines(keys(), keysOf(roster)));
     return writePrivate(rosterFile(), encodeRosterFile(roster));
 }
 

@@ -15,8 +15,11 @@ struct Membership {
 
 struct MachineFolder {
     std::string path;
+    // Set in the folder of a job of the catalog, which has a roster but no keys.
+    std::string machinePath = {};
 
-    KeyFolder keys() const { return {path + "/keys"}; }
+    const std::string& home() const { return machinePath.empty() ? path : machinePath; }
+    KeyFolder keys() const { return {home() + "/keys"}; }
     std::string rosterFile() const { return path + "/roster"; }
     std::string nodeData() const { return path + "/node"; }
     // Has the machine's copy of the cluster's control log.

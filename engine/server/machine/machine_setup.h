@@ -27,6 +27,9 @@ struct MachineOptions {
     Nanos drainTimeout{0};
     // Roster::settings as the flags that they are.
     std::function<Result<RunWords>(const Bytes& settings)> readSettings;
+    // The opposite, for the lines of a [run] section and an encoded plan, which may be empty.
+    std::function<Bytes(const Bytes& lines, const std::string& plan)> writeSettings;
+    std::string job;  // the name of the catalog's job whose folder this is; empty: the machine's
     std::function<bool()> stopAsked;  // does not wait
     LogSink log;                      // on any thread
     bool verbose = false;

@@ -13,6 +13,7 @@
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_kinds.h"
+#include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/connectors/source/shares/partitioning.h"
 #include "engine/connectors/source/shares/share.h"
@@ -333,6 +334,29 @@ std::optional<std::string> relativeSinkWarning(const SinkUri& sink)
     return "sink " + sink.target
            + " is a relative path: run `serve` and `resink` in the same working directory, or "
              "they write different files";
+}
+
+Status deleteJobStorage(const Roster& roster, std::uint64_t generation, std::uint32_t partitions,
+                        const std::vector<std::uint32_t>& shuffles)
+{
+    std::vector<std::string> logs;
+    for (std::uint32_t i = 0; i < partitions; ++i) {
+        FS_TRY_STATUS(deleteRepository(roster.checkpoints, partitionStream(generation, i)));
+        logs.push_back("p-" + std::to_string(i));
+        for (const std::uint32_t stage : shuffles)
+            logs.push_back("s-" + std::to_string(stage) + '-' + std::to_string(i));
+    }
+    return deleteBrokerLogs(roster.replica, generation, logs);
+}
+
+Status checkSourceFile(const SourceUri& uri, const RunWords& words, const std::string& machine)
+{
+    const bool isPath = uri.kind == SourceKind::kFile && !uri.isColumnar()
+                        && uri.path.find_first_of("*?[{") == std::string::npos;
+    std::error_code unknown;
+    if (!isPath || words.follow || std::filesystem::exists(uri.path, unknown)) return {};
+    return Error{Errc::kNotFound, "it does not exist on machine " + machine}.withAdvice(
+        "use a path that every machine can read");
 }
 
 Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster)

@@ -2,6 +2,7 @@
 // Turns the settings of a cluster into the options of its workers.
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/partition/log/partition_log.h"
+#include "engine/connectors/format/source_uri.h"
 #include "engine/server/host/run_options.h"
 
 namespace foreshard {
@@ -36,6 +37,12 @@ Result<bool> copyPartitionHistory(EngineHostOptions options, const Roster& roste
 // Sentences on what limits the job's scaling: sources that are not divided, and shuffles.
 Result<std::vector<std::string>> scalingNotes(const EdgeOptions& edge, std::uint32_t partitions);
 std::optional<std::string> relativeSinkWarning(const SinkUri& sink);
+// Deletes the checkpoints and logs of a generation. `shuffles` are the stages that may have logs.
+// Blocks.
+Status deleteJobStorage(const Roster& roster, std::uint64_t generation, std::uint32_t partitions,
+                        const std::vector<std::uint32_t>& shuffles);
+// kNotFound: the source is one file, which this machine lacks.
+Status checkSourceFile(const SourceUri& uri, const RunWords& words, const std::string& machine);
 // For a new cluster. kInvalid: another job has written one.
 Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster);
 

@@ -7,8 +7,6 @@
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/common/env/real/crash_handler.h"
-#include "engine/connectors/broker/logs/open_logs.h"
-#include "engine/connectors/repository/open_repository.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/server/deploy/job_manager.h"
 #include "engine/server/deploy/task_runner.h"
@@ -23,10 +21,12 @@
 #include "engine/server/partition/connectors/producer_relay.h"
 #include "engine/server/partition/drill_listener.h"
 #include "engine/server/partition/folder_cleaner.h"
+#include "engine/server/partition/hosted_jobs.h"
 #include "engine/server/partition/machine_alerts.h"
 #include "engine/server/partition/machine_history.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/predecessor.h"
+#include "engine/server/partition/repairs.h"
 #include "engine/server/partition/undivided/edge_folder.h"
 #include "engine/server/partition/undivided/undivided_lead.h"
 #include "engine/server/partition/undivided/upgrade_node.h"
@@ -52,41 +52,6 @@ constexpr char kNoLeader[] =
 constexpr char kNoLeaderOfUndivided[] =
     "machine: no leader: most control machines are unreachable, the next edge is waiting, or this "
     "machine was removed: read the log of an edge";
-
-RepairDriver::Options repairOptions(const MachineOptions& machine, const Roster& roster)
-{
-    RepairDriver::Options options;
-    options.partitions = partitionCountOf(roster);
-    const std::string folder = generationFolder(machine.folder.path, roster);
-    const std::uint64_t storage = storageOf(roster);
-    options.endsFile = logEndsFile(folder);
-    options.folderOf = [&machine, roster](std::uint32_t id) {
-        return partitionFolder(machine.folder.path, roster, id);
-    };
-    // The stored roster has the current addresses and logins.
-    options.openLogs = [&machine, storage]() -> Result<std::shared_ptr<BrokerLogs>> {
-        FS_TRY(const Membership now, machine.folder.read());
-        return openBrokerLogs(now.roster.replica, storage);
-    };
-    options.openRepository = [&machine,
-                              roster](std::uint32_t id) -> Result<std::shared_ptr<Repository>> {
-        FS_TRY(const Membership now, machine.folder.read());
-        return reopenRepository(now.roster.checkpoints, repositoryStreamOf(roster, id));
-    };
-    options.log = machine.log;
-    return options;
-}
-
-struct Repairs {
-    Repairs(Env& env, Agent& agent, const MachineOptions& machine, const Roster& roster)
-        : driver(env.strand, {strand, env.disk, env.network, env.random}, agent.losses(),
-                 repairOptions(machine, roster))
-    {
-    }
-
-    StrandThread strand{"fs-repair"};
-    RepairDriver driver;
-};
 
 class PartitionedHost {
 public:
@@ -114,6 +79,7 @@ public:
                 std::this_thread::sleep_for(kFlushTakes);
                 CrashHandler::startAnew();
             }
+            if (jobs_) jobs_->follow(now_.roster);
             // Workers read the stored settings, so they restart only after follow().
             if (settings != now_.roster.settings || format != now_.roster.dataFormat) {
                 const std::string changed =
@@ -231,7 +197,8 @@ private:
             options_.log(LogLevel::kWarning,
                          rules().followsLeader ? kNoLeaderOfUndivided : kNoLeader);
             // The machine may have been removed, and then joins again.
-            if (options_.elastic && !stopping_ && (workers_.isIdle() || rules().followsLeader))
+            if (options_.elastic && !stopping_
+                && ((workers_.isIdle() && (!jobs_ || jobs_->isIdle())) || rules().followsLeader))
                 CrashHandler::startAnew();
         };
         if (options_.metrics != nullptr)
@@ -249,6 +216,8 @@ private:
         machine.services.emplace_back([](const CoordinatorPort& port) {
             return std::make_unique<GenerationCoordinator>(port);
         });
+        if (rules().dividesJob && now_.roster.change.step != GenerationStep::kBuilding)
+            jobs_.emplace(options_, now_, *env_, follower_).addTo(machine);
         machine.services.emplace_back(makeJobManager);
         history_.addTo(machine);
         machine_.emplace(*env_, std::move(machine), workers_);
@@ -261,9 +230,12 @@ private:
         repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
         repairs_->driver.start();
         services_.drills = obeyDrills(*machine_, workers_, options_.folder, stopping_);
-        workers_.reportTo(*machine_, repairs_->driver);
+        workers_.reportTo(machine_->agent(), std::bind_front(&PartitionMachine::route, &*machine_),
+                          repairs_->driver);
         FS_TRY_STATUS(machine_->start());
-        services_.views = serveViews(options_, now_.roster, machine_->services(), strand_);
+        if (jobs_) jobs_->start(*machine_);
+        services_.views = serveViews(options_, now_.roster, machine_->services(), strand_,
+                                     jobs_ ? &jobs_->catalog() : nullptr);
         services_.log =
             serveMachineLog(options_.folder.path, machine_->door(), machine_->services(), strand_);
         sample(strand_.wallNow(), now_.self.is(MachineRole::kNode) && !rules().followsLeader);
@@ -324,11 +296,15 @@ private:
             await(options_.drainTimeout, [this, &agent](const auto& done) {
                 if (kind_.node) return machine_->door().drain(done);
                 if (awaitsUpgrade(machine_->door().roster())) return done(false);
-                ownsUndividedJob() ? done(true) : agent.drain(done);
+                if (ownsUndividedJob()) return done(true);
+                jobs_ ? jobs_->drainWith(agent, done) : agent.drain(done);
             });
         if (!led)
             options_.log(LogLevel::kWarning,
                          "machine: --drain-timeout is over: the remaining partitions fail over");
+        if (jobs_)
+            await(kLastOwnerStopsWithin,
+                  [this](const auto& done) { jobs_->shutDown([done] { done(true); }); });
         const std::optional<bool> ownedAlone =
             await(kLastOwnerStopsWithin + Agent::kStopGrace, [this, &agent](const auto& done) {
                 // With --ack local, no successor is as good as this machine.
@@ -370,6 +346,7 @@ private:
     std::optional<Env> env_;
     MachineHistory history_;
     WorkerProcesses workers_{options_, strand_, follower_};
+    std::optional<HostedJobs> jobs_;  // of a partitioned cluster
     std::optional<PartitionMachine> machine_;
     std::unique_ptr<Repairs> repairs_;
     std::optional<FolderCleaner> cleaner_;

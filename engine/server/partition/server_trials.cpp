@@ -59,7 +59,11 @@ ServerAnswers tryServers(const Roster& roster, const EngineHostOptions& job, boo
     if (roster.localAck && roster.partitions != 0)
         answers.warnings.emplace_back(
             "--ack local has no effect: a partition acknowledges a record once its log has it");
-    if (!sinksAreNew) return answers;
+    return sinksAreNew ? trySinks(roster, job, std::move(answers)) : answers;
+}
+
+ServerAnswers trySinks(const Roster& roster, const EngineHostOptions& job, ServerAnswers answers)
+{
     PosixDisk disk;
     // One at a time, so that an unreachable sink does not hide another's refusal.
     SinkSettings settings = sinkSettingsOf(job);

@@ -11,5 +11,8 @@ struct ServerAnswers {
 
 // Blocks for seconds. `sinksAreNew`: the cluster does not take over a run that has written them.
 ServerAnswers tryServers(const Roster& roster, const EngineHostOptions& job, bool sinksAreNew);
+// Only the sinks, which are new.
+ServerAnswers trySinks(const Roster& roster, const EngineHostOptions& job,
+                       ServerAnswers answers = {});
 
 }  // namespace foreshard

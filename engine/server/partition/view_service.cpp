@@ -23,7 +23,11 @@ public:
     {
         const auto status = [this, &engine] {
             if (rulesOf(port_.here.roster).engineManagesNodes) return engine.snapshot();
-            return detailsOf(engine.snapshot(), port_.partition, port_.here.roster.partitions);
+            const ClusterSnapshot whole = engine.snapshot();
+            ClusterSnapshot details =
+                detailsOf(whole, port_.partition, port_.here.roster.partitions);
+            details.source.tables = whole.source.tables;
+            return details;
         };
         feed_->start({port_.disk, directory_, status});
         listener_ = port_.services.listen(
@@ -49,7 +53,8 @@ std::unique_ptr<WorkerService> makeViewService(const WorkerPort& port)
 }
 
 std::shared_ptr<void> serveViews(const MachineOptions& machine, const Roster& roster,
-                                 ServiceNetwork& services, Strand& strand)
+                                 ServiceNetwork& services, Strand& strand,
+                                 pg::CatalogAccess* catalog)
 {
     pg::Server* const server = machine.pgServer;
     if (server == nullptr) return {};
@@ -58,7 +63,7 @@ std::shared_ptr<void> serveViews(const MachineOptions& machine, const Roster& ro
         [&services](std::uint32_t partition, SharedBytes asked) {
             services.send({{}, partition}, kViewService, std::move(asked));
         },
-        machine.log);
+        machine.log, catalog);
     return services.listen(kViewService, strand,
                            [server](const ServicePeer& from, const SharedBytes& reply) {
                                server->receive(from.partition, reply);

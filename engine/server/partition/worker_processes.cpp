@@ -26,7 +26,9 @@ Result<WorkerProcesses::Child> WorkerProcesses::spawn(std::uint32_t partition, E
         return posixError(errno, "start the worker of", partitionName(partition));
     Child child{-1, UniqueFd(ends[0])};
     const UniqueFd childEnd(ends[1]);
-    std::vector<std::string> words = {"foreshard", "serve", "--data", options_.folder.path};
+    std::vector<std::string> words = {"foreshard", "serve", "--data", options_.folder.home()};
+    if (!options_.job.empty())
+        words.insert(words.end(), {"--job", options_.job, "--job-data", options_.folder.path});
     words.insert(words.end(), {"--worker", std::to_string(partition)});
     words.insert(words.end(), {"--epoch", std::to_string(epoch.value)});
     if (options_.verbose) words.emplace_back("--verbose");
@@ -59,7 +61,7 @@ void WorkerProcesses::start(std::uint32_t partition, Epoch epoch)
     Result<Child> child = spawn(partition, epoch);
     if (!child.ok()) {
         return strand_.post([this, partition, reason = child.error().message] {
-            machine_->agent().workerEnded(partition, reason);
+            agent_->workerEnded(partition, reason);
         });
     }
     startHelperThread("fs-worker-watch", std::bind_front(&WorkerProcesses::watch, this, partition,
@@ -102,20 +104,20 @@ void WorkerProcesses::watch(std::uint32_t partition, pid_t process, int channel)
         Epoch fencedBy;
         const std::string& digits = failure.label;
         std::from_chars(digits.data(), digits.data() + digits.size(), fencedBy.value);
-        machine_->agent().workerEnded(partition, failure.body, fencedBy);
+        agent_->workerEnded(partition, failure.body, fencedBy);
     });
 }
 
 void WorkerProcesses::take(std::uint32_t partition, const WorkerMessage& message)
 {
-    Agent& agent = machine_->agent();
+    Agent& agent = *agent_;
     if (message.kind == WorkerMessage::Kind::kRelayed)
         return agent.workerAnswered(partition, message.label, message.body);
     if (message.kind == WorkerMessage::Kind::kLosses) return takeLosses(partition, message.body);
     if (message.kind == WorkerMessage::Kind::kRouted) {
         Result<PartitionMessage> decoded = decodePartitionMessage(message.body);
         if (auto* const routed = decoded.ok() ? std::get_if<Routed>(&decoded->body) : nullptr)
-            machine_->route(partition, std::move(*routed));
+            route_(partition, std::move(*routed));
         return;
     }
     Result<Message> decoded = decode(message.body);
@@ -126,7 +128,7 @@ void WorkerProcesses::take(std::uint32_t partition, const WorkerMessage& message
 void WorkerProcesses::takeLosses(std::uint32_t partition, BytesView body)
 {
     const Result<PartitionMessage> message = decodePartitionMessage(body);
-    LossBoard& board = machine_->agent().losses();
+    LossBoard& board = agent_->losses();
     if (const auto* report = message.ok() ? std::get_if<AgentReport>(&message->body) : nullptr)
         board.takeFromWorker(partition, report->losses);
     send(partition, {WorkerMessage::Kind::kLosses, std::to_string(board.logEnd(partition))});
@@ -142,7 +144,7 @@ void WorkerProcesses::assign(const PartitionAssignment& row)
 {
     if (!runs(row.partition)) return;
     // A guest that becomes the owner claims the log at once, and needs its newest known end.
-    const std::uint64_t end = machine_->agent().losses().logEnd(row.partition);
+    const std::uint64_t end = agent_->losses().logEnd(row.partition);
     send(row.partition, {WorkerMessage::Kind::kLosses, std::to_string(end)});
     send(row.partition, {WorkerMessage::Kind::kAssignment,
                          {},

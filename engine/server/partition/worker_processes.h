@@ -1,7 +1,7 @@
 #pragma once
 // Runs a machine's workers as child processes. A worker's standard input is its channel: the worker
 // exits when the channel closes, so it outlives neither this process nor a restart in place.
-// Lives as long as the process.
+// Destroy it only while it isIdle().
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/cluster/partition/repair/repair_driver.h"
 #include "engine/server/machine/machine_setup.h"
@@ -11,15 +11,18 @@ namespace foreshard {
 
 class WorkerProcesses final : public PartitionWorkers {
 public:
+    using Route = std::function<void(std::uint32_t partition, Routed)>;
+
     // `follower` gets the failures that end the machine.
     WorkerProcesses(const MachineOptions& options, Strand& strand, RosterFollower& follower)
         : options_(options), strand_(strand), follower_(follower)
     {
     }
     // REQUIRES: called before start().
-    void reportTo(PartitionMachine& machine, RepairDriver& repairs)
+    void reportTo(Agent& agent, Route route, RepairDriver& repairs)
     {
-        machine_ = &machine;
+        agent_ = &agent;
+        route_ = std::move(route);
         repairs_ = &repairs;
     }
     bool isIdle() const { return children_.empty(); }
@@ -52,7 +55,8 @@ private:
     const MachineOptions& options_;
     Strand& strand_;
     RosterFollower& follower_;
-    PartitionMachine* machine_ = nullptr;
+    Agent* agent_ = nullptr;
+    Route route_;
     RepairDriver* repairs_ = nullptr;
     std::map<std::uint32_t, Child> children_;
     std::atomic<bool> endedWell_{true};

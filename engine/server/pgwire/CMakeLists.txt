@@ -1,11 +1,13 @@
 # The PostgreSQL protocol server of --pg-listen.
 fs_find_deferred_library(SSL libssl)
+find_library(CIVETWEB_LIBRARY civetweb REQUIRED)
 fs_add_module(server_pgwire
     SOURCES catalog.cpp catalog_rewrite.cpp catalog_source.cpp names.cpp prepare_query.cpp
         relations.cpp resolve_names.cpp
-        client_encoding.cpp commands.cpp copy_format.cpp
+        changes.cpp client_encoding.cpp commands.cpp copy_format.cpp http_input.cpp row_input.cpp
         cursor.cpp login.cpp parameters.cpp selects.cpp server.cpp session.cpp settings.cpp
         socket_channel.cpp system_tables.cpp table_reader.cpp value_writer.cpp values.cpp wire.cpp
     DEPENDS fs_server_views
-    PRIVATE_DEPENDS cppzmq fs_engine_env_zmq PkgConfig::SSL PkgConfig::CRYPTO PkgConfig::SODIUM)
+    PRIVATE_DEPENDS cppzmq fs_engine_env_zmq PkgConfig::SSL PkgConfig::CRYPTO PkgConfig::SODIUM
+        ${CIVETWEB_LIBRARY})
 fs_embed_text(fs_server_pgwire kPgCatalogText ${CMAKE_CURRENT_SOURCE_DIR}/catalog.sql)

@@ -7,15 +7,22 @@ namespace foreshard::pg {
 
 using SharedCatalog = std::shared_ptr<const Catalog>;
 
+class ChangeSession;
+
 class CatalogSource {
 public:
-    explicit CatalogSource(ViewStore& store) : store_(store) {}
+    // `changes` may be null.
+    explicit CatalogSource(ViewStore& store, ChangeSession* changes = nullptr)
+        : store_(store), changes_(changes)
+    {
+    }
 
     // The pointer stays the same until the catalog changes. Waits for the job.
     Result<SharedCatalog> current(const MayWait& mayWait);
 
 private:
     ViewStore& store_;
+    ChangeSession* changes_;
     ViewList views_;
     SharedCatalog catalog_;
 };

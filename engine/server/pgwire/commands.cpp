@@ -15,11 +15,6 @@ constexpr std::size_t kPortalsMax = 32;
 // A subscriber may fall behind by this fraction of the query memory.
 constexpr std::size_t kLagShare = 8;
 
-std::string objectName(const Token& token)
-{
-    return token.kind == Token::Kind::kQuotedName ? token.text : lowerCase(token.text);
-}
-
 const Token& lastWord(const Tokens& words) { return tokenAt(words, words.size() - 2); }
 
 std::string joinedWords(const Tokens& words, std::size_t first, std::size_t end = SIZE_MAX)
@@ -49,6 +44,14 @@ std::string isolationLevelIn(const Tokens& words)
     return name + ' ' + lowerCase(tokenAt(words, level + 2).text);
 }
 
+// For READ ONLY or READ WRITE in the statement. Other logins than an operator's only ever read.
+Status setAccessMode(const Tokens& words, const std::string& setting, Settings& settings)
+{
+    const bool onlyReads = mentions(words, "only");
+    if (!settings.mayWrite() || (!onlyReads && !mentions(words, "write"))) return {};
+    return settings.set(setting, onlyReads ? "on" : "off");
+}
+
 // Without an enclosing DECLARE, EXPLAIN or COPY.
 Tokens queryWithin(const Tokens& words)
 {
@@ -59,10 +62,6 @@ Tokens queryWithin(const Tokens& words)
 
 Error refusalOf(const Token& verb)
 {
-    if (isAnyOf(verb, {"insert", "update", "delete", "merge", "truncate", "create", "alter", "drop",
-                       "grant", "revoke", "refresh", "comment", "copy"}))
-        return {Errc::kReadOnly, "cannot execute " + upperCase(verb.text)
-                                     + ": the server is read-only: change the job or its input"};
     if (!isAnyOf(verb, {"analyze", "analyse", "call", "checkpoint", "cluster", "do", "execute",
                         "import", "listen", "load", "lock", "move", "notify", "prepare", "reassign",
                         "reindex", "security", "vacuum"}))
@@ -80,10 +79,11 @@ Commands::Commands(Context context, const Settings& settings)
     : context_(std::move(context)),
       initial_(settings),
       settings_(settings),
-      catalog_(context_.store),
+      catalog_(context_.store, context_.changes),
       tables_(context_.store, settings_, context_.memory, context_.mayContinue),
       selects_({context_.store, catalog_, settings_, tables_, context_.mayContinue,
-                context_.memory.bytesMax / kLagShare})
+                context_.memory.bytesMax / kLagShare}),
+      changes_(context_.changes, context_.isOperator, tables_)
 {
 }
 
@@ -113,7 +113,13 @@ Status Commands::dispatch(Portal& portal, bool withRows)
     portal.tag = upperCase(verb.text) + (isAnyOf(verb, {"declare", "close"}) ? " CURSOR" : "");
     if (isAnyOf(verb, {"begin", "start", "commit", "end", "rollback", "abort"}))
         return changeTransaction(portal);
-    if (isAnyOf(verb, {"savepoint", "release", "unlisten"})) return {};
+    if (isAnyOf(verb, {"savepoint", "release"})) return changes_.useSavepoint(words);
+    if (verb.is("unlisten")) return {};
+    if (Changes::handles(words)) {
+        FS_TRY(portal.tag, changes_.run(words, changeContext(&portal)));
+        return {};
+    }
+    if (changes_.shows(words)) return changes_.session()->show(words, changeContext(), portal.rows);
     if (isAnyOf(verb, {"set", "reset"})) return set(words);
     if (verb.is("show")) return show(portal);
     if (verb.is("declare")) return declare(words);
@@ -131,6 +137,7 @@ Status Commands::changeTransaction(Portal& portal)
         // An earlier statement of the same message is not part of the transaction.
         if (transaction_ == Transaction::kIdle) tables_.endTransaction();
         FS_TRY_STATUS(setIsolation(isolationLevelIn(words)));
+        FS_TRY_STATUS(setAccessMode(words, "transaction_read_only", settings_));
         portal.tag = "BEGIN";
         transaction_ = Transaction::kOpen;
         return {};
@@ -138,9 +145,29 @@ Status Commands::changeTransaction(Portal& portal)
     const bool commits = isAnyOf(words[0], {"commit", "end"});
     portal.tag = commits && transaction_ != Transaction::kFailed ? "COMMIT" : "ROLLBACK";
     const bool toSavepoint = mentions(words, "to") && transaction_ != Transaction::kIdle;
+    if (toSavepoint) FS_TRY_STATUS(changes_.useSavepoint(words));
     transaction_ = toSavepoint ? Transaction::kOpen : Transaction::kIdle;
     sync();
-    return {};
+    return toSavepoint ? Status{}
+                       : changes_.endTransaction(portal.tag == "COMMIT", context_.mayContinue);
+}
+
+ChangeContext Commands::changeContext(Portal* portal)
+{
+    const auto notice = [portal](const std::string& text) {
+        if (portal != nullptr) portal->notices.push_back(text);
+    };
+    return {selects_,
+            context_.memory,
+            settings_,
+            context_.mayContinue,
+            transaction_ != Transaction::kIdle,
+            notice};
+}
+
+Result<std::uint64_t> Commands::push(const RowInput& input, BytesView data)
+{
+    return changes_.push(input, data, changeContext());
 }
 
 void Commands::noteError()
@@ -175,8 +202,12 @@ Status Commands::set(const Tokens& words)
 {
     const std::size_t first = isAnyOf(words[1], {"session", "local"}) ? 2 : 1;
     const std::string level = settings_.values().at("transaction_isolation");
-    if (words[first].is("transaction")) return setIsolation(isolationLevelIn(words));
+    if (words[first].is("transaction")) {
+        FS_TRY_STATUS(setAccessMode(words, "transaction_read_only", settings_));
+        return setIsolation(isolationLevelIn(words));
+    }
     if (words[first].is("characteristics")) {
+        FS_TRY_STATUS(setAccessMode(words, "default_transaction_read_only", settings_));
         const std::string wanted = isolationLevelIn(words);
         if (wanted.empty()) return {};
         if (afterTransaction_)
@@ -266,7 +297,12 @@ Status Commands::fetch(Portal& portal, bool withRows) const
 Status Commands::copy(Portal& portal)
 {
     const Tokens& words = portal.tokens;
-    if (!words[findWord(words, 0, {"to"})].is("to")) return refusalOf(words[0]);
+    if (!words[findWord(words, 0, {"to"})].is("to")) {
+        FS_TRY_STATUS(changes_.checkAllowed(words[0].text, settings_));
+        FS_TRY(portal.input, readCopyFromStatement(words));
+        FS_TRY(sql::Fields columns, changes_.session()->columnsOf(*portal.input, changeContext()));
+        return portal.rows.setRows(std::move(columns), {});
+    }
     FS_TRY(const CopyStatement statement, readCopyStatement(words));
     portal.copy = statement.format;
     portal.isBinary = {statement.format.isBinary};
@@ -293,8 +329,12 @@ Status Commands::addStatement(const std::string& name, Prepared statement)
 {
     const Tokens& words = statement.tokens;
     FS_TRY_STATUS(addParameters(words, statement.parameters));
-    if (!std::ranges::all_of(statement.parameters, &Parameter::isDeclared))
-        FS_TRY_STATUS(selects_.inferParameters(queryWithin(words), statement.parameters));
+    if (!std::ranges::all_of(statement.parameters, &Parameter::isDeclared)) {
+        const bool isChange = Changes::handles(words) && changes_.checkAllowed({}, settings_).ok();
+        FS_TRY(const Tokens query,
+               isChange ? changes_.session()->queryOf(words, changeContext()) : queryWithin(words));
+        FS_TRY_STATUS(selects_.inferParameters(query, statement.parameters));
+    }
     close(false, name);
     statement.bytes = sizeof(Prepared) + name.size() + 3 * statement.text.size()
                       + sizeof(Token) * (statement.tokens.size() + statement.parameters.size());

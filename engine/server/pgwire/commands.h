@@ -1,5 +1,6 @@
 #pragma once
 // The state of one connection, and the statements that change it. Knows nothing of messages.
+#include "engine/server/pgwire/changes.h"
 #include "engine/server/pgwire/copy_format.h"
 #include "engine/server/pgwire/parameters.h"
 #include "engine/server/pgwire/selects.h"
@@ -25,6 +26,8 @@ struct Portal {
     bool hasRun = false;
     bool isHeld = false;  // beyond its transaction
     std::optional<CopyFormat> copy;
+    std::optional<RowInput> input;  // of COPY FROM, whose columns `rows` has
+    std::vector<std::string> notices;
     std::string tag;  // the number of rows follows a final space
 };
 
@@ -40,7 +43,9 @@ public:
         ViewStore& store;
         QueryMemory& memory;
         MayWait mayContinue;
-        MayWait mayIdle;  // the same without the timeout
+        MayWait mayIdle;                   // the same without the timeout
+        ChangeSession* changes = nullptr;  // the same object as `store`; null without a catalog
+        bool isOperator = false;
     };
 
     Commands(Context context, const Settings& settings);
@@ -48,6 +53,8 @@ public:
     static bool returnsRows(const Tokens& statement);
     // Runs the statement, unless it has run. Without `withRows`, only finds its columns.
     Status run(Portal& portal, bool withRows = true);
+    // Stores the rows of COPY FROM or of an HTTP request, and returns their number.
+    Result<std::uint64_t> push(const RowInput& input, BytesView data);
     void noteError();
     // Closes the portals, unless a transaction is open.
     void sync();
@@ -65,6 +72,7 @@ public:
 private:
     Status dispatch(Portal& portal, bool withRows);
     Status changeTransaction(Portal& portal);
+    ChangeContext changeContext(Portal* portal = nullptr);
     Status set(const Tokens& words);
     Status setIsolation(const std::string& level);
     Status show(Portal& portal) const;
@@ -80,6 +88,7 @@ private:
     CatalogSource catalog_;
     TableReader tables_;
     Selects selects_;
+    Changes changes_;
     Transaction transaction_ = Transaction::kIdle;
     std::map<std::string, std::shared_ptr<Prepared>> statements_;
     std::size_t statementBytes_ = 0;

@@ -2,13 +2,21 @@
 // The statement COPY ... TO STDOUT, and the text, CSV and binary forms of its rows. Pure.
 #include "engine/server/pgwire/words.h"
 
+#include <optional>
+
 namespace foreshard::pg {
 
 struct CopyFormat {
     bool isCsv = false;
     bool isBinary = false;
     bool hasHeader = false;
+    // Only of input.
+    std::optional<char> delimiter = {};
+    std::optional<std::string> null = {};
+
+    char delimiterOrDefault() const { return delimiter.value_or(isCsv ? ',' : '\t'); }
 };
+Result<CopyFormat> readCopyOptions(const Tokens& words, std::size_t first, bool isInput);
 
 struct CopyStatement {
     Tokens query = {};

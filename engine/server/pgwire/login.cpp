@@ -1,6 +1,7 @@
 #include "engine/server/pgwire/login.h"
 
 #include <algorithm>
+#include <charconv>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <sodium.h>
@@ -31,6 +32,16 @@ Bytes hmacOf(BytesView key, BytesView text)
                                   rawOf(text), text.size(), bufferOf(digest), nullptr);
     FS_CHECK(done != nullptr);
     return digest;
+}
+
+Bytes saltedPassword(BytesView password, BytesView salt, int iterations)
+{
+    Bytes salted(kDigestBytes, '\0');
+    const int done = PKCS5_PBKDF2_HMAC(password.data(), static_cast<int>(password.size()),
+                                       rawOf(salt), static_cast<int>(salt.size()), iterations,
+                                       EVP_sha256(), kDigestBytes, bufferOf(salted));
+    FS_CHECK(done == 1);
+    return salted;
 }
 
 Bytes digestOf(BytesView text)
@@ -133,7 +144,7 @@ Result<Startup> readStartup(Wire& wire, bool offersTls)
     }
 }
 
-Status Users::add(const std::string& name, const std::string& secret)
+Status Users::add(const std::string& name, const std::string& secret, bool isOperator)
 {
     if (name.empty() || secret.empty())
         return Error{Errc::kInvalid, "the name or password is missing: write NAME:PASSWORD"};
@@ -146,20 +157,16 @@ Status Users::add(const std::string& name, const std::string& secret)
         if (verifier.storedKey.size() != kDigestBytes || verifier.serverKey.size() != kDigestBytes)
             return Error{Errc::kInvalid, "the SCRAM verifier is incomplete: copy it again"};
     } else {
-        Bytes salted(kDigestBytes, '\0');
-        const int done =
-            PKCS5_PBKDF2_HMAC(secret.data(), static_cast<int>(secret.size()), rawOf(verifier.salt),
-                              static_cast<int>(verifier.salt.size()), kIterations, EVP_sha256(),
-                              kDigestBytes, bufferOf(salted));
-        FS_CHECK(done == 1);
+        const Bytes salted = saltedPassword(secret, verifier.salt, kIterations);
         verifier.storedKey = digestOf(hmacOf(salted, "Client Key"));
         verifier.serverKey = hmacOf(salted, "Server Key");
     }
     verifiers_[name] = std::move(verifier);
+    if (isOperator) operators_.insert(name);
     return {};
 }
 
-Status Users::addAll(BytesView text)
+Status Users::addAll(BytesView text, bool areOperators)
 {
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
     std::size_t number = 0;
@@ -169,7 +176,8 @@ Status Users::addAll(BytesView text)
         if (line.empty() || line.starts_with('#')) continue;
         const std::size_t colon = line.find(':');
         const std::string secret = colon == std::string::npos ? "" : line.substr(colon + 1);
-        FS_TRY_STATUS(add(line.substr(0, colon), secret).during("line " + std::to_string(number)));
+        FS_TRY_STATUS(add(line.substr(0, colon), secret, areOperators)
+                          .during("line " + std::to_string(number)));
     }
     return {};
 }
@@ -180,6 +188,18 @@ Users::Verifier Users::verifierOf(const std::string& name) const
     Verifier unknown{std::to_string(kIterations), hmacOf(seed_, name).substr(0, 16), seed_, seed_};
     const auto found = verifiers_.find(name);
     return found == verifiers_.end() ? unknown : found->second;
+}
+
+bool Users::hasPassword(const std::string& name, BytesView password) const
+{
+    const Verifier verifier = verifierOf(name);
+    const std::string& digits = verifier.iterations;
+    int iterations = 1;
+    std::from_chars(digits.data(), digits.data() + digits.size(), iterations);
+    const Bytes salted = saltedPassword(password, verifier.salt, std::max(iterations, 1));
+    const Bytes key = digestOf(hmacOf(salted, "Client Key"));
+    return sodium_memcmp(key.data(), verifier.storedKey.data(), kDigestBytes) == 0
+           && verifiers_.contains(name);
 }
 
 Status Users::authenticate(Wire& wire, const std::string& name) const

@@ -3,6 +3,7 @@
 #include "engine/server/pgwire/wire.h"
 
 #include <map>
+#include <set>
 
 namespace foreshard::pg {
 
@@ -19,12 +20,15 @@ Result<Startup> readStartup(Wire& wire, bool offersTls);
 class Users {
 public:
     // `secret` is a password, or a verifier as PostgreSQL stores it. kInvalid.
-    Status add(const std::string& name, const std::string& secret);
+    Status add(const std::string& name, const std::string& secret, bool isOperator = false);
     // Lines of NAME:SECRET.
-    Status addAll(BytesView text);
+    Status addAll(BytesView text, bool areOperators = false);
     bool empty() const { return verifiers_.empty(); }
     // kInvalid for both an unknown user and a wrong password.
     Status authenticate(Wire& wire, const std::string& name) const;
+    // For a client that sends the password itself.
+    bool hasPassword(const std::string& name, BytesView password) const;
+    bool isOperator(const std::string& name) const { return operators_.contains(name); }
 
 private:
     struct Verifier {
@@ -36,6 +40,7 @@ private:
     Verifier verifierOf(const std::string& name) const;
 
     std::map<std::string, Verifier> verifiers_;
+    std::set<std::string> operators_;
     Bytes seed_ = secureRandom(32);  // of the salts
 };
 

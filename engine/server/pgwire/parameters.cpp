@@ -66,7 +66,7 @@ Status addParameters(const Tokens& statement, Parameters& parameters)
     for (const Token& token : statement) {
         if (token.kind != Token::Kind::kParameter) continue;
         const std::size_t index = parameterIndex(token);
-        if (index >= sql::planner::kStatementTokensMax) return noSuchParameter(token);
+        if (index >= UINT16_MAX) return noSuchParameter(token);
         parameters.resize(std::max(parameters.size(), index + 1));
     }
     return {};

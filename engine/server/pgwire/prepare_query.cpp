@@ -29,12 +29,14 @@ public:
     {
         FS_TRY(Tokens tokens, resolve(query, nameScopeOf(context_.catalog, context_.settings), 0));
         out_.scope.timeZone = context_.settings.zoneName();
-        out_.scope.dialect = context_.dialect;
+        addFunctions(tokens);
+        // Views and functions are defined in PostgreSQL's dialect.
+        out_.scope.dialect = views_.empty() ? context_.dialect : sql::SqlDialect::kPostgres;
         const std::size_t stored = out_.scope.tables.size();
         FS_TRY_STATUS(declareCatalog(tokens, std::move(views_), context_.settings, out_.scope));
         for (const sql::Output& table : std::span(out_.scope.tables).subspan(stored))
             out_.origins[table.name] = {table, false, table.name.substr(table.name.find('.') + 1)};
-        FS_TRY(out_.select, sql::planner::parseStatement(std::move(tokens), context_.dialect));
+        FS_TRY(out_.select, sql::planner::parseStatement(std::move(tokens), out_.scope.dialect));
         return std::move(out_);
     }
 
@@ -49,6 +51,18 @@ private:
             FS_TRY_STATUS(isPlain ? addPlainView(*relation, depth) : addStored(*relation));
         }
         return rewriteForCatalog(resolved.tokens, scope);
+    }
+
+    void addFunctions(const Tokens& query)
+    {
+        const std::vector<Function>& functions = context_.catalog.functions;
+        for (auto function = functions.rbegin(); function != functions.rend(); ++function) {
+            const auto calls = [&](const Tokens& words) { return mentions(words, function->name); };
+            if (!calls(query) && std::ranges::none_of(views_, calls)) continue;
+            if (Result<Tokens> statement = onlyStatementOf(function->statement, at_);
+                statement.ok())
+                views_.insert(views_.begin(), std::move(*statement));
+        }
     }
 
     Status addStored(const Relation& relation)

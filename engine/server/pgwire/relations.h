@@ -39,9 +39,15 @@ struct Relation {
     std::string storedAs = {};
 };
 
+struct Function {
+    std::string name = {};
+    std::string statement = {};  // its CREATE FUNCTION
+};
+
 struct Catalog {
     std::vector<Schema> schemas = {};  // with public, but without those of the server
     std::vector<Relation> relations = {};
+    std::vector<Function> functions = {};  // each after those that it calls
 
     // Names must match exactly. Null if there is none.
     const Schema* schemaOf(Oid oid) const;

@@ -8,6 +8,7 @@
 #include "engine/common/env/zmq/zmq_receiver.h"
 #include "engine/common/model/endpoint.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/server/pgwire/http_input.h"
 #include "engine/server/pgwire/login.h"
 #include "engine/server/pgwire/session.h"
 #include "engine/server/pgwire/socket_channel.h"
@@ -35,15 +36,45 @@ Result<Users> usersOf(const ServerOptions& options)
     Users users;
     if (const auto password = environmentValue("FORESHARD_PG_PASSWORD"); !password.empty())
         FS_TRY_STATUS(users.add("foreshard", Bytes(password)).during("FORESHARD_PG_PASSWORD"));
-    if (!options.usersFile.empty()) {
-        const Result<Bytes> text = readSecretFile(options.usersFile, "--pg-users");
+    for (const bool areOperators : {false, true}) {
+        const std::string& file = areOperators ? options.operatorsFile : options.usersFile;
+        const std::string flag = areOperators ? "--pg-operators" : "--pg-users";
+        if (file.empty()) continue;
+        const Result<Bytes> text = readSecretFile(file, flag);
         if (!text.ok()) return text.error().withCode(Errc::kInvalid);
-        FS_TRY_STATUS(users.addAll(*text).during("--pg-users " + options.usersFile));
+        FS_TRY_STATUS(users.addAll(*text, areOperators).during(flag + ' ' + file));
     }
     if (!users.empty()) return users;
     return Error{Errc::kInvalid,
                  "--pg-listen needs a login: set FORESHARD_PG_PASSWORD for the user foreshard, or "
                  "list users in --pg-users"};
+}
+
+struct ListenAddress {
+    std::string numeric;
+    bool needsTls = true;
+};
+
+Error malformedAddress(const std::string& flag, const std::string& address)
+{
+    return {Errc::kInvalid,
+            flag + ' ' + address
+                + ": invalid address: use a numeric address and port, such as 127.0.0.1:5433"};
+}
+
+Result<ListenAddress> checkAddress(const std::string& flag, const std::string& written,
+                                   const ServerOptions& options)
+{
+    std::string address = written;
+    if (address.starts_with("localhost:")) address.replace(0, address.find(':'), "127.0.0.1");
+    if (!checkEndpoint(flag, "tcp://" + address).ok()) return malformedAddress(flag, written);
+    const bool needsTls = !address.starts_with("127.") && !address.starts_with("[::1]:");
+    if (needsTls && options.certificate.empty())
+        return Error{
+            Errc::kInvalid,
+            flag + ' ' + written
+                + ": only a loopback address works without TLS: add --pg-cert and --pg-key"};
+    return ListenAddress{address, needsTls};
 }
 
 class ThreadedServer final : public Server {
@@ -58,6 +89,7 @@ public:
 
     ~ThreadedServer() override
     {
+        http_.reset();
         {
             const std::lock_guard lock(mutex_);
             isStopping_ = true;
@@ -72,32 +104,38 @@ public:
 
     Status open()
     {
-        std::string address = options_.address;
-        if (address.starts_with("localhost:")) address.replace(0, address.find(':'), "127.0.0.1");
-        const Error invalid{Errc::kInvalid, "--pg-listen " + options_.address};
-        const Error malformed = invalid.withSuffix(
-            ": invalid address: use a numeric address and port, such as 127.0.0.1:5433");
-        if (!checkEndpoint("--pg-listen", "tcp://" + address).ok()) return malformed;
-        needsTls_ = !address.starts_with("127.") && !address.starts_with("[::1]:");
-        if (needsTls_ && options_.certificate.empty())
-            return invalid.withSuffix(
-                ": only a loopback address works without TLS: add --pg-cert and --pg-key");
+        FS_TRY(const ListenAddress own, checkAddress("--pg-listen", options_.address, options_));
+        needsTls_ = own.needsTls;
         if (!options_.certificate.empty()) {
             FS_TRY(tls_, loadTls(options_.certificate, options_.key));
         }
         try {
-            listener_ = PeerDoor::listenAt("tcp://" + address);
+            listener_ = PeerDoor::listenAt("tcp://" + own.numeric);
         } catch (const zmq::error_t& error) {
-            return error.num() == EINVAL ? malformed : zmqError(error, "--pg-listen", address);
+            return error.num() == EINVAL ? malformedAddress("--pg-listen", options_.address)
+                                         : zmqError(error, "--pg-listen", own.numeric);
         }
+        if (options_.httpAddress.empty()) return {};
+        FS_TRY(const ListenAddress http,
+               checkAddress("--http-listen", options_.httpAddress, options_));
+        FS_TRY(http_, HttpInput::listen({http.numeric, tls_, options_, users_, memory_,
+                                         std::bind_front(&ThreadedServer::logFailedLogin, this,
+                                                         "--http-listen")}));
         return {};
     }
 
-    void start(std::uint32_t partitions, Send send, LogSink log) override
+    std::uint64_t viewBytesMax() const override
+    {
+        return options_.viewBytes > 0 ? options_.viewBytes : memoryTotalBytes() / 8;
+    }
+
+    void start(std::uint32_t partitions, Send send, LogSink log, CatalogAccess* catalog) override
     {
         log_ = std::move(log);
-        const auto bytesMax = options_.viewBytes > 0 ? options_.viewBytes : memoryTotalBytes() / 8;
-        replicas_.emplace(ViewReplicas::Options{partitions, bytesMax, std::move(send)}).start();
+        catalog_ = catalog;
+        replicas_.emplace(ViewReplicas::Options{partitions, viewBytesMax(), std::move(send)})
+            .start();
+        if (http_ && catalog != nullptr) http_->start(*catalog, *replicas_);
         const std::lock_guard lock(mutex_);
         threads_.push_back(startHelperThread("fs-pg-listen", [this] { acceptAll(); }));
     }
@@ -189,7 +227,8 @@ private:
     {
         FS_TRY(Startup startup, readStartup(wire, tls_ != nullptr));
         const auto refuse = [&](const char* state, const char* cause, const std::string& why) {
-            logFailedLogin(connection, startup.parameters["user"], cause);
+            logFailedLogin("--pg-listen", PeerDoor::originOf(connection.socket.get()),
+                           startup.parameters["user"], cause);
             wire.sendError("FATAL", state, {Errc::kInvalid, why});
             return Status{};
         };
@@ -207,14 +246,21 @@ private:
         if (!admit(connection))
             return refuse("53300", "too-many-connections",
                           "too many connections: close one, or raise --pg-connections");
-        FS_TRY(const Settings settings, Settings::of(startup.parameters));
+        const bool isOperator =
+            catalog_ != nullptr && users_.isOperator(startup.parameters["user"]);
+        FS_TRY(const Settings settings, Settings::of(startup.parameters, isOperator));
         wire.send('K', connection.cancelKey);
-        return runSession({channel, wire, *replicas_, memory_, connection.isCancelled,
-                           std::chrono::seconds(options_.timeoutSeconds)},
-                          settings);
+        const std::unique_ptr<ChangeSession> changes =
+            catalog_ != nullptr ? catalog_->openSession(*replicas_, memory_, isOperator) : nullptr;
+        ViewStore& store = changes ? static_cast<ViewStore&>(*changes) : *replicas_;
+        return runSession(
+            {channel, wire, store, memory_, connection.isCancelled,
+             std::chrono::seconds(options_.timeoutSeconds), changes.get(), isOperator},
+            settings);
     }
 
-    void logFailedLogin(const Connection& connection, const std::string& user, const char* cause)
+    void logFailedLogin(const std::string& flag, const std::string& origin, const std::string& user,
+                        const char* cause)
     {
         std::unique_lock lock(mutex_);
         const auto now = std::chrono::steady_clock::now();
@@ -223,10 +269,9 @@ private:
             failuresBeforeMinute_ = failures_;
         }
         if (++failures_ - failuresBeforeMinute_ > kLoggedLoginsPerMinute || !log_) return;
-        const std::string line =
-            "--pg-listen: login failed: from=" + PeerDoor::originOf(connection.socket.get())
-            + " cause=" + cause + " failures=" + std::to_string(failures_)
-            + " user=" + printable(user.substr(0, kLoggedNameBytes));
+        const std::string line = flag + ": login failed: from=" + origin + " cause=" + cause
+                                 + " failures=" + std::to_string(failures_)
+                                 + " user=" + printable(user.substr(0, kLoggedNameBytes));
         lock.unlock();
         log_(LogLevel::kWarning, {LogTopic::kRefused, line});
     }
@@ -255,6 +300,8 @@ private:
     bool needsTls_ = true;
     UniqueFd listener_;
     std::optional<ViewReplicas> replicas_;
+    CatalogAccess* catalog_ = nullptr;
+    std::unique_ptr<HttpInput> http_;
     LogSink log_;
     std::mutex mutex_;  // guards the rest
     std::condition_variable changed_;

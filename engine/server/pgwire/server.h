@@ -13,6 +13,8 @@ namespace foreshard::pg {
 struct ServerOptions {
     std::string address;  // empty: no server
     std::string usersFile;
+    std::string operatorsFile;
+    std::string httpAddress;  // empty: no HTTP input
     std::string certificate;
     std::string key;
     std::uint32_t connections = 100;
@@ -20,6 +22,8 @@ struct ServerOptions {
     std::uint64_t queryBytes = 0;  // 0: 512 MiB, or a quarter of the memory if that is less
     std::uint64_t viewBytes = 0;   // 0: an eighth of the machine's memory
 };
+
+class CatalogAccess;
 
 class Server {
 public:
@@ -31,8 +35,11 @@ public:
     virtual ~Server() = default;
 
     // `send` and receive() connect the server to the ViewFeed of each partition, on any thread.
-    // `log` gets the failed logins, and may be empty.
-    virtual void start(std::uint32_t partitions, Send send, LogSink log) = 0;
+    // `log` gets the failed logins, and may be empty. `catalog` may be null, and outlives the
+    // server.
+    virtual void start(std::uint32_t partitions, Send send, LogSink log,
+                       CatalogAccess* catalog) = 0;
+    virtual std::uint64_t viewBytesMax() const = 0;
     // REQUIRES: start() has been called.
     virtual void receive(std::uint32_t partition, const SharedBytes& message) = 0;
     // For the status tables of a cluster, whose partitions have none. REQUIRES: the same.

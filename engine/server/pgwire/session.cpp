@@ -15,6 +15,7 @@ namespace {
 using SteadyClock = std::chrono::steady_clock;
 
 constexpr std::size_t kMessageBytesMax = 2U << 20U;
+constexpr std::size_t kOperatorMessageBytesMax = 16U << 20U;
 constexpr Nanos kCheckPeerEvery = 100ms;
 constexpr std::int64_t kUnknownOid = 705;
 
@@ -75,13 +76,23 @@ Bytes rowDescription(const Portal& portal, sql::SqlDialect dialect, const Client
     return body;
 }
 
+Bytes copyResponse(const CopyFormat& format, const sql::Fields& columns)
+{
+    Bytes body;
+    putNumber(body, 1, format.isBinary);
+    putNumber(body, 2, columns.size());
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        putNumber(body, 2, format.isBinary);
+    return body;
+}
+
 class Session {
 public:
     Session(const SessionContext& context, const Settings& settings)
         : context_(context),
           wire_(context.wire),
           commands_({context.store, context.memory, [this] { return mayContinue(true); },
-                     [this] { return mayContinue(false); }},
+                     [this] { return mayContinue(false); }, context.changes, context.isOperator},
                     settings)
     {
     }
@@ -90,8 +101,11 @@ public:
     {
         sendReady();
         for (bool skips = false;;) {
-            FS_TRY(const Wire::Packet packet, wire_.receive(kMessageBytesMax));
+            FS_TRY(const Wire::Packet packet, receive());
             if (packet.type == 'X') return {};
+            // The rest of a COPY that has failed.
+            if (context_.isOperator && BytesView("dcf").find(packet.type) != BytesView::npos)
+                continue;
             if (BytesView("QPBDECSH").find(packet.type) == BytesView::npos)
                 return protocolError("the message type is not supported");
             if (skips && packet.type != 'S') continue;
@@ -114,6 +128,11 @@ public:
 private:
     const ClientEncoding& encoding() const { return commands_.settings().encoding(); }
     sql::SqlDialect dialect() const { return context_.store.dialect(); }
+
+    Result<Wire::Packet> receive()
+    {
+        return wire_.receive(context_.isOperator ? kOperatorMessageBytesMax : kMessageBytesMax);
+    }
 
     Status handle(char type, BodyReader body)
     {
@@ -272,6 +291,9 @@ private:
         const bool checksTypes =
             !portal.hasRun && portal.origin && !portal.origin->describedTypes.empty();
         FS_TRY_STATUS(commands_.run(portal));
+        for (const std::string& text : std::exchange(portal.notices, {}))
+            wire_.sendError("NOTICE", "00000", {Errc::kInvalid, text}, 0, encoding());
+        if (portal.input) return copyIn(portal);
         if (checksTypes
             && portal.origin->describedTypes != oidsOf(portal.rows.columns(), dialect()))
             return Error{
@@ -295,15 +317,36 @@ private:
         return wire_.flush(Wire::kBufferBytes);
     }
 
+    Status copyIn(Portal& portal)
+    {
+        const RowInput input = *std::exchange(portal.input, std::nullopt);
+        wire_.send('G', copyResponse(input.format, portal.rows.columns()));
+        Bytes data;
+        for (Wire::Packet packet; packet.type != 'c';) {
+            FS_TRY(packet, receive());
+            if (packet.type == 'f')
+                return Error{Errc::kTimeout,
+                             "COPY from stdin failed: " + BodyReader(packet.body).text()};
+            if (BytesView("dcHS").find(packet.type) == BytesView::npos)
+                return Error{Errc::kCorrupt,
+                             "COPY was interrupted by another message: end it first"};
+            if (packet.type != 'd') continue;
+            FS_TRY_STATUS(portal.rows.reserve(data.size() + packet.body.size()));
+            data += packet.body;
+        }
+        if (!input.format.isBinary) {
+            FS_TRY(data, encoding().decoded(data));
+        }
+        startedAt_ = SteadyClock::now();
+        FS_TRY(const std::uint64_t count, commands_.push(input, data));
+        wire_.send('C', terminated("COPY " + std::to_string(count)));
+        return {};
+    }
+
     void beginCopy(const Portal& portal)
     {
         const sql::Fields& columns = portal.rows.columns();
-        Bytes formats;
-        putNumber(formats, 1, portal.copy->isBinary);
-        putNumber(formats, 2, columns.size());
-        for (std::size_t i = 0; i < columns.size(); ++i)
-            putNumber(formats, 2, portal.copy->isBinary);
-        wire_.send('H', formats);
+        wire_.send('H', copyResponse(*portal.copy, columns));
         copyPrefix_ = portal.copy->isBinary ? kBinaryCopySignature : "";
         if (!portal.copy->hasHeader) return;
         Bytes line;

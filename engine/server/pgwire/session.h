@@ -1,5 +1,6 @@
 #pragma once
 // The simple and extended query protocols of one connection, after its login.
+#include "engine/server/pgwire/change_session.h"
 #include "engine/server/pgwire/cursor.h"
 #include "engine/server/pgwire/settings.h"
 #include "engine/server/pgwire/wire.h"
@@ -11,8 +12,10 @@ struct SessionContext {
     Wire& wire;
     ViewStore& store;
     QueryMemory& memory;
-    std::atomic<bool>& isCancelled;  // another thread sets it
-    Nanos timeout;                   // of a statement
+    std::atomic<bool>& isCancelled;    // another thread sets it
+    Nanos timeout;                     // of a statement
+    ChangeSession* changes = nullptr;  // the same object as `store`; null without a catalog
+    bool isOperator = false;
 };
 
 // Blocks until the client leaves. An error ends the connection.

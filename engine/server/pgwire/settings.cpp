@@ -72,11 +72,13 @@ Result<bool> isRepeatable(const std::string& level)
 
 }  // namespace
 
-Result<Settings> Settings::of(const Values& startup)
+Result<Settings> Settings::of(const Values& startup, bool mayWrite)
 {
     Settings settings;
     for (const KnownSetting& known : kKnownSettings)
         settings.values_[lowerCase(known.name)] = known.value;
+    settings.mayWrite_ = mayWrite;
+    if (mayWrite) settings.values_["default_transaction_read_only"] = "off";
     for (const auto& [name, value] : startup) {
         if (name == "user" || name == "database")
             settings.values_[name == "user" ? "session_authorization" : name] = value;
@@ -96,6 +98,10 @@ Result<Settings> Settings::of(const Values& startup)
 
 Status Settings::set(const std::string& name, const std::string& value)
 {
+    if (mayWrite_ && name.ends_with("transaction_read_only") && values_.contains(name)) {
+        values_[name] = sameName(value, "off") || sameName(value, "false") ? "off" : "on";
+        return {};
+    }
     for (const KnownSetting& known : kKnownSettings)
         if (known.accepted != nullptr && sameName(known.name, name))
             return checkFixedSetting(known, value);
@@ -141,6 +147,7 @@ Status Settings::set(const std::string& name, const std::string& value)
 
 void Settings::endTransaction()
 {
+    if (mayWrite_) values_["transaction_read_only"] = values_["default_transaction_read_only"];
     if (std::exchange(readsRepeatably_, repeatsByDefault_) != repeatsByDefault_)
         values_["transaction_isolation"] = isolationName(repeatsByDefault_);
 }

@@ -14,7 +14,7 @@ public:
     using Values = std::map<std::string, std::string>;
 
     // From the parameters of the startup packet.
-    static Result<Settings> of(const Values& startup);
+    static Result<Settings> of(const Values& startup, bool mayWrite = false);
 
     // kInvalid or kUnsupported if the server would not behave as the value says.
     Status set(const std::string& name, const std::string& value);
@@ -26,7 +26,8 @@ public:
     // For the planner; empty for UTC.
     const std::string& zoneName() const { return zoneName_; }
     bool readsRepeatably() const { return readsRepeatably_; }
-    // Gives transaction_isolation its default.
+    bool mayWrite() const { return mayWrite_; }  // unless a transaction is read-only
+    // Gives the settings of a transaction their defaults.
     void endTransaction();
     Nanos timeout() const { return timeout_; }  // 0: none
 
@@ -38,6 +39,7 @@ private:
     Nanos timeout_{0};
     bool readsRepeatably_ = false;
     bool repeatsByDefault_ = false;
+    bool mayWrite_ = false;
 };
 
 }  // namespace foreshard::pg

@@ -94,7 +94,7 @@ void Wire::sendError(const char* severity, const std::string& state, const Error
                  + 'M'
                  + terminated(encoding.encodedLossily(printable(error.withoutPosition().message)));
     if (position > 0) body += 'P' + terminated(std::to_string(position));
-    send('E', body + '\0');
+    send(BytesView(severity) == "NOTICE" ? 'N' : 'E', body + '\0');
 }
 
 Status Wire::flush(std::size_t fromBytes)

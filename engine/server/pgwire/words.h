@@ -25,6 +25,12 @@ inline bool isAnyOf(const Token& token, Words words)
     return std::ranges::any_of(words, [&](std::string_view word) { return token.is(word); });
 }
 
+// In lower case, unless it is quoted.
+inline std::string objectName(const Token& token)
+{
+    return token.kind == Token::Kind::kQuotedName ? token.text : lowerCase(token.text);
+}
+
 // The first of the words from `i` on at that depth, or else the end of the enclosing parentheses.
 inline std::size_t findWord(const Tokens& tokens, std::size_t i, Words words)
 {

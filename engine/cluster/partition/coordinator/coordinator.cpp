@@ -28,7 +28,8 @@ constexpr unsigned kSeqBitsPerTerm = 32;  // sequence numbers grow across leader
 std::string nameOfScope(const CoordinatorScope& scope, const Roster& roster)
 {
     const std::string cluster = "cluster " + std::to_string(roster.cluster);
-    return scope.roster == nullptr ? cluster : "job " + std::to_string(roster.generation) + " of " + cluster;
+    return scope.roster == nullptr ? cluster
+                                   : "job " + std::to_string(roster.generation) + " of " + cluster;
 }
 
 std::uint64_t jobOf(const CoordinatorScope& scope)
@@ -119,7 +120,8 @@ Result<PartitionTable> storedPartitionTable(const ControlState& state)
 }
 
 Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& options,
-                         PartitionTable table, std::uint32_t awaitedMachines, CoordinatorScope scope)
+                         PartitionTable table, std::uint32_t awaitedMachines,
+                         CoordinatorScope scope)
     : env_(env),
       keeper_(keeper),
       options_(options),
@@ -137,10 +139,12 @@ Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& op
 
 Result<std::unique_ptr<Coordinator>> Coordinator::start(Env env, RosterKeeper& keeper,
                                                         const ControlOptions& options,
-                                                        std::uint32_t awaitedMachines, CoordinatorScope scope)
+                                                        std::uint32_t awaitedMachines,
+                                                        CoordinatorScope scope)
 {
     FS_CHECK(keeper.isReady());
-    FS_TRY(PartitionTable table, storedTable(options, scope.roster ? *scope.roster : keeper.roster()));
+    FS_TRY(PartitionTable table,
+           storedTable(options, scope.roster ? *scope.roster : keeper.roster()));
     std::unique_ptr<Coordinator> made(
         new Coordinator(env, keeper, options, std::move(table), awaitedMachines, std::move(scope)));
     Coordinator* const self = made.get();
@@ -191,8 +195,7 @@ Coordinator::~Coordinator()
 void Coordinator::tick()
 {
     env_.strand.postAfter(kCoordinatorTick, lifetime_.guard([this] { tick(); }));
-    view_.tick(running_.tick(env_.strand.now()), roster(), keeper_.machines(),
-               keeper_.slowdowns());
+    view_.tick(running_.tick(env_.strand.now()), roster(), keeper_.machines(), keeper_.slowdowns());
     for (const Say& event : view_.takeEvents())
         note(event);
     // A leader whose disk is full or hangs can move no partition, not even its own.

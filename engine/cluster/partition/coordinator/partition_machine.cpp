@@ -99,7 +99,8 @@ void PartitionMachine::Parts::followLeadership()
         return;
     }
     audit.reset();
-    auto started = Coordinator::start(env, *keeper, control, options.awaitedMachines, {&loads, nullptr, options.divert});
+    auto started = Coordinator::start(env, *keeper, control, options.awaitedMachines,
+                                      {&loads, nullptr, options.divert});
     if (!started.ok()) return warn("machine: " + started.error().message);
     coordinator = std::move(*started);
     coordinator->serve(router.services(), options.services);
@@ -160,7 +161,8 @@ RosterKeeper& PartitionMachine::attach(ReplicatedLog& log, RaftMember* raft,
     parts.control.member = &log;
     parts.keeper = std::make_unique<RosterKeeper>(parts.env.strand, log, std::move(keeper));
     const auto drain = [&parts](const Machine& machine) {
-        const bool areOthersDrained = !parts.options.drainOtherJobs || parts.options.drainOtherJobs(machine);
+        const bool areOthersDrained =
+            !parts.options.drainOtherJobs || parts.options.drainOtherJobs(machine);
         return !parts.coordinator || (parts.coordinator->drain(machine) && areOthersDrained);
     };
     const auto isProvisioned = [&parts](const Machine& machine) {

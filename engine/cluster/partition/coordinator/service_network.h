@@ -3,8 +3,8 @@
 // cluster. Every process has one. A message may be lost, late or doubled. Any thread may call.
 //
 // The sender's machine is proven. Only machines with the role control or predictor can send without
-// a partition, except to read views or the catalog, to deliver a log, or within another job; a receiver that expects a partition's owner
-// compares the machine with the table.
+// a partition, except to read views or the catalog, to deliver a log, or within another job; a
+// receiver that expects a partition's owner compares the machine with the table.
 #include "engine/common/base/atomic_shared_ptr.h"
 #include "engine/common/env/env.h"
 #include "engine/common/model/scaling/partition_table.h"

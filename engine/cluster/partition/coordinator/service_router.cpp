@@ -5,8 +5,8 @@
 
 namespace foreshard {
 
-ServiceRouter::ServiceRouter(Strand& strand, Network& network, const MachineDoor& door, std::string machine,
-                             const Agent& agent, PartitionWorkers& workers)
+ServiceRouter::ServiceRouter(Strand& strand, Network& network, const MachineDoor& door,
+                             std::string machine, const Agent& agent, PartitionWorkers& workers)
     : strand_(strand),
       network_(network),
       door_(door),
@@ -25,9 +25,10 @@ ServiceRouter::~ServiceRouter() { network_.close(kRouter); }
 
 Status ServiceRouter::start()
 {
-    return network_.open(kRouter, strand_, [this](const std::string& from, const SharedBytes& bytes) {
-        take(from.substr(from.find('/') + 1), bytes);
-    });
+    return network_.open(kRouter, strand_,
+                         [this](const std::string& from, const SharedBytes& bytes) {
+                             take(from.substr(from.find('/') + 1), bytes);
+                         });
 }
 
 void ServiceRouter::route(std::uint32_t partition, Routed routed)
@@ -59,7 +60,8 @@ void ServiceRouter::take(const std::string& sender, const SharedBytes& bytes)
             ? mayWork
             : machine->is(MachineRole::kControl) || machine->is(MachineRole::kPredictor)
                   || routed->service == kViewService || routed->service == kLogReplyService
- || routed->service == kJobTrafficService || routed->service == kCatalogOrderService;
+                  || routed->service == kJobTrafficService
+                  || routed->service == kCatalogOrderService;
     routed->from.machine = sender;
     if (mayBe) deliver(std::move(*routed));
 }

@@ -11,8 +11,8 @@ namespace foreshard {
 class ServiceRouter {
 public:
     // `network` carries the messages of this job. `door` has the membership list.
-    ServiceRouter(Strand& strand, Network& network, const MachineDoor& door, std::string machine, const Agent& agent,
-                  PartitionWorkers& workers);
+    ServiceRouter(Strand& strand, Network& network, const MachineDoor& door, std::string machine,
+                  const Agent& agent, PartitionWorkers& workers);
     ~ServiceRouter();
     ServiceRouter(const ServiceRouter&) = delete;
     ServiceRouter& operator=(const ServiceRouter&) = delete;

@@ -1,0 +1,246 @@
+#include "engine/server/catalog/catalog_session.h"
+
+#include "engine/server/catalog/statements.h"
+
+namespace foreshard::catalog {
+namespace {
+
+// Longer than a failover, during which a job also reports a problem.
+constexpr Nanos kFailingJobAwaited = 10s;
+
+class CatalogSession final : public pg::ChangeSession {
+public:
+    CatalogSession(ClusterCatalog& cluster, ViewStore& deployed, pg::QueryMemory& memory,
+                   bool isOperator)
+        : cluster_(cluster),
+          deployed_(deployed),
+          hasDeployedJob_(cluster.hasDeployedJob()),
+          isOperator_(isOperator),
+          transaction_(cluster, memory)
+    {
+    }
+
+    Result<ViewList> views(const MayWait& mayWait) override
+    {
+        FS_TRY_STATUS(refresh(mayWait));
+        return seen_.views;
+    }
+
+    Result<pg::SharedCatalog> catalog(const MayWait& mayWait) override
+    {
+        FS_TRY_STATUS(refresh(mayWait));
+        return seen_.relations;
+    }
+
+    sql::SqlDialect dialect() const override
+    {
+        return hasDeployedJob_ && !isOperator_ ? deployed_.dialect() : sql::SqlDialect::kPostgres;
+    }
+
+    Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& keys,
+                               const MayWait& mayWait) override
+    {
+        const CatalogObject* const object = objectOf(view);
+        if (object == nullptr) return deployed_.read(view, keys, mayWait);
+        if (object->stream == 0) {
+            FS_TRY(const OpenView open, openView(*object, mayWait));
+            return open.job->replicas().read(open.shape, keys, open.mayWait);
+        }
+        FS_TRY(const std::shared_ptr<PushedTable> table, cluster_.tableOf(*object));
+        FS_TRY(sql::RowPages rows,
+               transaction_.isNew(*object) ? sql::RowPages() : table->read(keys, mayWait));
+        return transaction_.withOwnRows(object->stream, std::move(rows), keys);
+    }
+
+    Result<ViewSnapshot> snapshot(const sql::Output& view, const MayWait& mayWait) override
+    {
+        const CatalogObject* const object = objectOf(view);
+        if (object == nullptr) return deployed_.snapshot(view, mayWait);
+        if (object->stream == 0) {
+            FS_TRY(const OpenView open, openView(*object, mayWait));
+            return open.job->replicas().snapshot(open.shape, open.mayWait);
+        }
+        FS_TRY(const std::shared_ptr<PushedTable> table, cluster_.tableOf(*object));
+        FS_TRY(const ViewSnapshot rows,
+               transaction_.isNew(*object) ? ViewSnapshot() : table->snapshot(mayWait));
+        return ViewSnapshot([this, rows, stream = object->stream](const sql::WantedKeys& keys) {
+            return transaction_.withOwnRows(stream, rows ? rows(keys) : sql::RowPages(), keys);
+        });
+    }
+
+    Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
+                                  const MayWait& mayWait) override
+    {
+        const CatalogObject* const object = objectOf(view);
+        if (object == nullptr) return deployed_.subscribe(view, lagBytesMax, mayWait);
+        if (object->stream != 0)
+            return Error{Errc::kUnsupported, "a table has no subscriptions"}.withAdvice(
+                "subscribe to a materialized view that selects from it");
+        FS_TRY(const OpenView open, openView(*object, mayWait));
+        FS_TRY(const ViewChanges changes,
+               open.job->replicas().subscribe(open.shape, lagBytesMax, open.mayWait));
+        return ViewChanges(
+            [this, changes, job = open.job, id = object->job.generation](const MayWait& again) {
+                return changes([&] {
+                    const Status exists = checkExists(id, again);
+                    return exists.ok() ? again() : exists;
+                });
+            });
+    }
+
+    Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) override
+    {
+        return hasDeployedJob_ ? deployed_.status(mayWait) : std::vector<ClusterSnapshot>();
+    }
+    Diagnosis clusterDiagnosis() override { return deployed_.clusterDiagnosis(); }
+
+    Status show(const Tokens& statement, const pg::ChangeContext& context,
+                pg::Cursor& rows) override
+    {
+        return withScope(context, [&](const StatementScope& scope) {
+            StatementReader in(statement);
+            in.accept({"show"});
+            return runShow(in, scope, rows);
+        });
+    }
+
+    Result<Tokens> queryOf(const Tokens& statement, const pg::ChangeContext& context) override
+    {
+        return withScope(context, std::bind_front(queryOfChange, std::cref(statement)));
+    }
+
+    Result<sql::Fields> columnsOf(const pg::RowInput& input,
+                                  const pg::ChangeContext& context) override
+    {
+        return withScope(context, std::bind_front(columnsOfInput, std::cref(input)));
+    }
+
+    Result<std::string> change(const Tokens& statement, const pg::ChangeContext& context) override
+    {
+        FS_TRY_STATUS(cluster_.checkFormat());
+        return withScope(context, [&statement](const StatementScope& scope) -> Result<std::string> {
+            StatementReader in(statement);
+            if (in.accept({"insert"})) return runInsert(statement, in, scope);
+            if (in.accept({"update"})) return runUpdate(in, scope);
+            if (in.accept({"delete"})) return runDelete(in, scope);
+            if (in.accept({"truncate"})) return runTruncate(in, scope);
+            FS_TRY_STATUS(scope.checkMayDefine());
+            if (in.accept({"create"})) return runCreate(in, scope);
+            if (in.accept({"alter"})) return runAlter(in, scope);
+            if (in.accept({"drop"})) return runDrop(in, scope);
+            if (in.accept({"refresh"})) return runRefresh(in, scope);
+            return sql::planner::refusedAt(
+                in.peek().at, "the statement " + sql::planner::upperCase(in.peek().text),
+                "use CREATE, ALTER, DROP, INSERT, UPDATE, DELETE, COPY or TRUNCATE");
+        });
+    }
+
+    Result<std::uint64_t> push(const pg::RowInput& input, BytesView data,
+                               const pg::ChangeContext& context) override
+    {
+        return withScope(context, std::bind_front(pushRows, std::cref(input), data));
+    }
+
+    std::size_t mark() const override { return transaction_.mark(); }
+    void rollBack(std::size_t mark) override { transaction_.rollBack(mark); }
+    Status commit(const MayWait& mayWait) override { return transaction_.commit(mayWait); }
+
+private:
+    struct Seen {
+        SharedJobCatalog objects;
+        ViewList deployed;
+        pg::SharedCatalog relations = {};
+        ViewList views = {};
+    };
+    struct OpenView {
+        std::shared_ptr<JobViews> job;
+        sql::Output shape;
+        MayWait mayWait = {};  // also fails if the job is dropped or keeps failing
+    };
+
+    template <class Run>
+    std::invoke_result_t<Run, const StatementScope&> withScope(const pg::ChangeContext& context,
+                                                               Run run)
+    {
+        FS_TRY_STATUS(refresh(context.mayWait));
+        const Seen held = seen_;
+        return run(StatementScope{cluster_, transaction_, context, *held.objects, *held.relations});
+    }
+
+    Status refresh(const MayWait& mayWait)
+    {
+        static const ViewList kNoViews = std::make_shared<const std::vector<sql::Output>>();
+        Seen next;
+        FS_TRY(next.deployed, hasDeployedJob_ ? deployed_.views(mayWait) : kNoViews);
+        FS_TRY(next.objects, transaction_.draft(mayWait));
+        if (next.objects == seen_.objects && next.deployed == seen_.deployed) return {};
+        pg::Catalog relations = pg::catalogOfViews(*next.deployed);
+        describeObjects(*next.objects, relations);
+        std::vector<sql::Output> views = *next.deployed;
+        for (const CatalogObject& object : next.objects->objects)
+            if (std::string name = storedNameOf(object); !name.empty())
+                views.emplace_back(shapeOf(object)).name = std::move(name);
+        next.relations = std::make_shared<const pg::Catalog>(std::move(relations));
+        next.views = std::make_shared<const std::vector<sql::Output>>(std::move(views));
+        seen_ = std::move(next);
+        return {};
+    }
+
+    // Null for a view of the deployed job.
+    const CatalogObject* objectOf(const sql::Output& view) const
+    {
+        const auto found = std::ranges::find(seen_.objects->objects, view.name, storedNameOf);
+        return found == seen_.objects->objects.end() ? nullptr : &*found;
+    }
+
+    Status checkExists(std::uint64_t generation, const MayWait& mayWait)
+    {
+        FS_TRY(const SharedJobCatalog newest, cluster_.current(mayWait));
+        if (newest->ownerOfJob(generation) != nullptr) return {};
+        return Error{Errc::kUnavailable, "the view was dropped, or its table truncated"}.withAdvice(
+            "repeat the statement");
+    }
+
+    // Waits for the rows that existed when the view was created, and for the connection's own.
+    Result<OpenView> openView(const CatalogObject& view, const MayWait& mayWait)
+    {
+        const CatalogJob& job = view.job;
+        const std::string title = seen_.objects->titleOf(view);
+        OpenView open{cluster_.viewsOf(job), shapeOf(view)};
+        if (!open.job)
+            return Error{Errc::kUnavailable, title + " does not run"}.withAdvice(
+                job.since == 0 ? "COMMIT first" : "repeat the statement");
+        open.mayWait = [this, &mayWait, id = job.generation,
+                        began = std::chrono::steady_clock::now()]() -> Status {
+            FS_TRY_STATUS(checkExists(id, mayWait));
+            const Nanos waited = std::chrono::steady_clock::now() - began;
+            const std::string problem =
+                waited > kFailingJobAwaited / 2 ? cluster_.problemOf(id) : "";
+            if (waited < kFailingJobAwaited || problem.empty()) return mayWait();
+            return Error{Errc::kUnavailable, "its job does not run: " + problem};
+        };
+        std::vector<std::uint64_t> messages = job.backfill;
+        for (std::size_t i = 0; i < messages.size(); ++i)
+            messages[i] = std::max(messages[i], transaction_.writtenEnd(job.streams[i]));
+        FS_TRY_STATUS(open.job->await(open.shape, messages, open.mayWait)
+                          .during(title + " has not caught up"));
+        return open;
+    }
+
+    ClusterCatalog& cluster_;
+    ViewStore& deployed_;
+    const bool hasDeployedJob_;
+    const bool isOperator_;
+    Transaction transaction_;
+    Seen seen_;
+};
+
+}  // namespace
+
+std::unique_ptr<pg::ChangeSession> makeCatalogSession(ClusterCatalog& cluster, ViewStore& deployed,
+                                                      pg::QueryMemory& memory, bool isOperator)
+{
+    return std::make_unique<CatalogSession>(cluster, deployed, memory, isOperator);
+}
+
+}  // namespace foreshard::catalog

@@ -1,0 +1,154 @@
+#include "engine/server/catalog/cluster_catalog.h"
+
+#include "engine/common/env/real/system_random.h"
+#include "engine/server/catalog/catalog_session.h"
+
+namespace foreshard::catalog {
+namespace {
+
+constexpr Nanos kAskLeaderAgainAfter = 250ms;
+constexpr char kAwaitingLeader[] = "wait for the cluster's leader";
+
+}  // namespace
+
+void ClusterCatalog::showRoster(const Roster& roster)
+{
+    const Lock lock(mutex_);
+    if (roster.replica != roster_.replica) streams_.reset();
+    roster_ = roster;
+}
+
+void ClusterCatalog::showCatalog(SharedJobCatalog catalog)
+{
+    const Lock lock(mutex_);
+    catalog_ = std::move(catalog);
+    std::erase_if(views_, [this](const auto& one) { return !catalog_->ownerOfJob(one.first); });
+    std::erase_if(tables_, [this](const auto& one) {
+        return std::ranges::count(catalog_->objects, one.first, &CatalogObject::stream) == 0;
+    });
+    changed_.notify_all();
+}
+
+void ClusterCatalog::showJobs(std::uint64_t listing, std::vector<JobState> jobs)
+{
+    const Lock lock(mutex_);
+    if (listing < listing_ || listing > listingsAsked_) return;
+    listing_ = listing;
+    jobs_ = std::move(jobs);
+    changed_.notify_all();
+}
+
+void ClusterCatalog::receive(std::uint64_t generation, std::uint32_t partition,
+                             const SharedBytes& message)
+{
+    const Lock lock(mutex_);
+    if (const auto found = views_.find(generation); found != views_.end())
+        found->second->replicas().receive(partition, message);
+}
+
+std::unique_ptr<pg::ChangeSession> ClusterCatalog::openSession(ViewStore& deployed,
+                                                               pg::QueryMemory& memory,
+                                                               bool isOperator)
+{
+    return makeCatalogSession(*this, deployed, memory, isOperator);
+}
+
+bool ClusterCatalog::hasDeployedJob()
+{
+    const Lock lock(mutex_);
+    return !roster_.awaitsJob;
+}
+
+Result<SharedJobCatalog> ClusterCatalog::current(const MayWait& mayWait)
+{
+    static const SharedJobCatalog kEmpty = std::make_shared<const JobCatalog>();
+    Lock lock(mutex_);
+    while (!catalog_ && roster_.dataFormat >= kFirstFormatWithCatalog) {
+        FS_TRY_STATUS(mayWait().during(kAwaitingLeader));
+        changed_.wait_for(lock, kAskLeaderAgainAfter);
+    }
+    return catalog_ ? catalog_ : kEmpty;
+}
+
+Status ClusterCatalog::checkFormat()
+{
+    const Lock lock(mutex_);
+    if (roster_.dataFormat >= kFirstFormatWithCatalog) return {};
+    return Error{Errc::kUnsupported, "the cluster's data format has no catalog"}.withAdvice(
+        "upgrade all of its machines");
+}
+
+Status ClusterCatalog::commit(const CatalogEdit& edit, const MayWait& mayWait)
+{
+    const std::uint64_t change = SystemRandom().next();
+    while (true) {
+        FS_TRY(const SharedJobCatalog base, current(mayWait));
+        if (std::ranges::count(base->changes, change) > 0) return {};
+        JobCatalog draft = *base;
+        FS_TRY_STATUS(edit(draft));
+        draft.advance(change);
+        Bytes encoded = encodeCatalog(std::move(draft));
+        if (encoded.size() > JobCatalog::kBytesMax)
+            return Error{Errc::kBusy, "the catalog would have more than "
+                                          + std::to_string(JobCatalog::kBytesMax) + " bytes"}
+                .withAdvice("drop some objects first");
+        host_.order({.draft = std::move(encoded)});
+        Lock lock(mutex_);
+        if (!changed_.wait_for(lock, kAskLeaderAgainAfter, [&] { return catalog_ != base; }))
+            FS_TRY_STATUS(
+                mayWait().during("no leader has confirmed the change, which may still apply"));
+    }
+}
+
+Result<std::vector<JobState>> ClusterCatalog::jobs(const MayWait& mayWait)
+{
+    Lock lock(mutex_);
+    const std::uint64_t wanted = ++listingsAsked_;
+    while (listing_ < wanted && roster_.dataFormat >= kFirstFormatWithCatalog) {
+        FS_TRY_STATUS(mayWait().during(kAwaitingLeader));
+        host_.order({.listing = wanted});
+        changed_.wait_for(lock, kAskLeaderAgainAfter);
+    }
+    return jobs_;
+}
+
+std::string ClusterCatalog::problemOf(std::uint64_t generation)
+{
+    const Lock lock(mutex_);
+    host_.order({.listing = ++listingsAsked_});
+    const auto found = std::ranges::find(jobs_, generation, &JobState::generation);
+    return found == jobs_.end() ? "" : found->problem;
+}
+
+Result<std::shared_ptr<TableStreams>> ClusterCatalog::streams()
+{
+    const Lock lock(mutex_);
+    if (!streams_) {
+        FS_TRY(streams_, TableStreams::open(roster_.replica));
+    }
+    return streams_;
+}
+
+Result<std::shared_ptr<PushedTable>> ClusterCatalog::tableOf(const CatalogObject& table)
+{
+    FS_TRY(const std::shared_ptr<TableStreams> all, streams());
+    const Lock lock(mutex_);
+    std::shared_ptr<PushedTable>& open = tables_[table.stream];
+    if (!open)
+        open = std::make_shared<PushedTable>(shapeOf(table), all->streamOf(table.stream),
+                                             PushedTable::Options{host_.viewBytesMax});
+    return open;
+}
+
+std::shared_ptr<JobViews> ClusterCatalog::viewsOf(const CatalogJob& job)
+{
+    const Lock lock(mutex_);
+    if (!catalog_ || catalog_->ownerOfJob(job.generation) == nullptr) return nullptr;
+    std::shared_ptr<JobViews>& open = views_[job.generation];
+    if (!open)
+        open = std::make_shared<JobViews>(ViewReplicas::Options{
+            job.partitions, host_.viewBytesMax, std::bind_front(host_.askJob, job.generation)});
+    return open;
+}
+
+}  // namespace foreshard::catalog

@@ -1,0 +1,26 @@
+#pragma once
+// JobViews keeps the copy of one job's materialized view, and waits until the copy has the rows
+// that a session has pushed. Any thread.
+#include "engine/server/views/view_replicas.h"
+
+namespace foreshard::catalog {
+
+class JobViews {
+public:
+    explicit JobViews(ViewReplicas::Options options) : replicas_(std::move(options))
+    {
+        replicas_.start();
+    }
+
+    ViewReplicas& replicas() { return replicas_; }
+    // Returns when the copy has the results of so many messages of each source table.
+    Status await(const sql::Output& view, const std::vector<std::uint64_t>& messages,
+                 const MayWait& mayWait);
+
+private:
+    std::mutex mutex_;                   // guards copied_
+    std::vector<std::uint64_t> copied_;  // by source table
+    ViewReplicas replicas_;
+};
+
+}  // namespace foreshard::catalog

@@ -1,0 +1,209 @@
+#include "engine/common/env/real/system_random.h"
+#include "engine/server/catalog/statements.h"
+#include "engine/server/pgwire/system_tables.h"
+
+namespace foreshard::catalog {
+namespace {
+
+Result<ObjectKind> expectKind(StatementReader& in)
+{
+    if (const std::optional<ObjectKind> kind = readObjectKind(in)) return *kind;
+    return sql::planner::refusedAt(in.peek().at, "this kind of object",
+                                   "name a SCHEMA, TABLE, VIEW, MATERIALIZED VIEW, SINK, FUNCTION "
+                                   "or SECRET");
+}
+
+// Null after IF EXISTS if there is none.
+Result<const CatalogObject*> readObjectOfKind(StatementReader& in, ObjectKind kind,
+                                              bool mayBeMissing, const StatementScope& scope,
+                                              bool takesViewForTable = false)
+{
+    const Token& at = in.peek();
+    FS_TRY(const CatalogObject* const object, scope.readObject(in, kind, mayBeMissing));
+    if (kind == ObjectKind::kFunction && in.peek().is("(")) FS_TRY_STATUS(in.parenthesized());
+    if (object == nullptr)
+        scope.context.notice(std::string("the ") + nameOf(kind) + " does not exist, skipping");
+    else if (object->kind != kind && !(takesViewForTable && kind == ObjectKind::kTable))
+        return errorAt(at, SqlState::kWrongObjectType,
+                       scope.catalog.titleOf(*object) + " is not a " + nameOf(kind),
+                       "write " + sql::planner::upperCase(nameOf(object->kind)) + " instead");
+    return object;
+}
+
+// Rows without a key cannot be retracted, so the table gets a new stream, and its views new jobs.
+Status replaceStream(ObjectId id, const Token& at, const StatementScope& scope)
+{
+    FS_TRY(const SharedJobCatalog before, scope.transaction.draft(scope.context.mayWait));
+    JobCatalog after = *before;
+    std::vector<CatalogObject> replaced{*before->find(id)};
+    const std::uint64_t old = std::exchange(replaced[0].stream, SystemRandom().next() | 1U);
+    *std::ranges::find(after.objects, id, &CatalogObject::id) = replaced[0];
+    for (const CatalogObject* const reader : before->dependentsOf(id)) {
+        if (reader->kind == ObjectKind::kSink)
+            return errorAt(at, SqlState::kDependentObjects,
+                           "cannot truncate a table without a primary key: "
+                               + before->titleOf(*reader) + " has delivered its rows",
+                           "drop the sink first");
+        if (reader->job.generation != 0)
+            FS_TRY_STATUS(scope.planJob(after, replaced.emplace_back(*reader)));
+    }
+    return scope.edit([replaced, old](JobCatalog& catalog) -> Status {
+        bool isUnchanged = std::ranges::count(catalog.objects, old, &CatalogObject::stream) > 0;
+        for (CatalogObject& object : catalog.objects) {
+            const auto next = std::ranges::find(replaced, object.id, &CatalogObject::id);
+            if (next != replaced.end()) {
+                catalog.discardStorage(object);
+                std::tie(object.stream, object.job, object.shape) =
+                    std::tie(next->stream, next->job, next->shape);
+            }
+            for (const std::uint64_t stream : object.job.streams)
+                if (stream != 0
+                    && std::ranges::count(catalog.objects, stream, &CatalogObject::stream) == 0)
+                    isUnchanged = false;
+        }
+        if (isUnchanged) return {};
+        return sql::withState(
+            SqlState::kSerializationFailure,
+            Error{Errc::kBusy, "another session has changed the table or its views"}.withAdvice(
+                "repeat the statement"));
+    });
+}
+
+Status setTextRows(pg::Cursor& cursor, const std::vector<std::string>& names,
+                   const pg::TextRows& rows)
+{
+    sql::Fields columns;
+    for (const std::string& name : names) {
+        const bool isCount = name == "partitions" || name.ends_with("records");
+        columns.push_back({name, {isCount ? sql::TypeKind::kBigint : sql::TypeKind::kText}});
+    }
+    return cursor.setRows(columns, pg::pagesOfTexts(columns, rows));
+}
+
+Status showJobs(const StatementScope& scope, pg::Cursor& cursor)
+{
+    FS_TRY(const std::vector<JobState> states, scope.cluster.jobs(scope.context.mayWait));
+    pg::TextRows rows;
+    for (const CatalogObject& object : scope.catalog.objects) {
+        if (object.job.generation == 0) continue;
+        const auto found = std::ranges::find(states, object.job.generation, &JobState::generation);
+        const JobState job = found != states.end() ? *found : JobState{.state = "starting"};
+        rows.push_back({scope.catalog.fullName(object), nameOf(object.kind), job.state,
+                        std::to_string(object.job.partitions), job.machines,
+                        std::to_string(job.records), std::to_string(job.lagRecords), job.problem});
+    }
+    return setTextRows(
+        cursor,
+        {"name", "kind", "state", "partitions", "machines", "records", "lag_records", "problem"},
+        rows);
+}
+
+Status showObjects(const JobCatalog& catalog, pg::Cursor& cursor)
+{
+    pg::TextRows rows;
+    for (const CatalogObject& object : catalog.objects) {
+        std::vector<std::string> reads;
+        for (const ObjectId id : object.reads)
+            reads.push_back(catalog.fullName(*catalog.find(id)));
+        rows.push_back(
+            {catalog.fullName(object), nameOf(object.kind), sql::planner::listText(reads)});
+    }
+    return setTextRows(cursor, {"name", "kind", "depends_on"}, rows);
+}
+
+}  // namespace
+
+Result<std::string> runDrop(StatementReader& in, const StatementScope& scope)
+{
+    FS_TRY(const ObjectKind kind, expectKind(in));
+    const bool mayBeMissing = in.accept({"if", "exists"});
+    std::vector<const CatalogObject*> objects;
+    do {
+        FS_TRY(objects.emplace_back(), readObjectOfKind(in, kind, mayBeMissing, scope));
+    } while (in.accept({","}));
+    const bool cascades = in.accept({"cascade"});
+    if (!cascades) in.accept({"restrict"});
+    FS_TRY_STATUS(in.expectEnd());
+    std::erase(objects, nullptr);
+    // An object comes after those that it reads.
+    std::ranges::sort(objects, std::greater());
+    for (const CatalogObject* const object : objects) {
+        FS_TRY_STATUS(scope.edit([id = object->id, cascades](JobCatalog& catalog) {
+            return catalog.drop(id, cascades);
+        }));
+        for (const CatalogObject* const dependent : scope.catalog.dependentsOf(object->id))
+            if (std::ranges::count(objects, dependent) == 0)
+                scope.context.notice("drop cascades to " + scope.catalog.titleOf(*dependent));
+    }
+    return tagOf("drop", kind);
+}
+
+Result<std::string> runAlter(StatementReader& in, const StatementScope& scope)
+{
+    FS_TRY(const ObjectKind kind, expectKind(in));
+    const bool mayBeMissing = in.accept({"if", "exists"});
+    FS_TRY(const CatalogObject* const object,
+           readObjectOfKind(in, kind, mayBeMissing, scope, true));
+    if (!in.accept({"rename", "to"}))
+        return sql::planner::refusedAt(in.peek().at, "this change",
+                                       "use RENAME TO, or DROP and CREATE");
+    const Token& at = in.peek();
+    FS_TRY(const std::string name, in.name());
+    FS_TRY_STATUS(in.expectEnd());
+    if (object == nullptr) return tagOf("alter", kind);
+    FS_TRY_STATUS(scope.checkUnreserved({object->schema, name}, object->kind, at));
+    FS_TRY_STATUS(scope.edit(
+        [id = object->id, name](JobCatalog& catalog) { return catalog.rename(id, name); }));
+    return tagOf("alter", kind);
+}
+
+// A materialized view is always current.
+Result<std::string> runRefresh(StatementReader& in, const StatementScope& scope)
+{
+    FS_TRY_STATUS(in.expect({"materialized", "view"}));
+    in.accept({"concurrently"});
+    FS_TRY_STATUS(readObjectOfKind(in, ObjectKind::kMaterializedView, false, scope));
+    in.accept({"with", "data"});
+    FS_TRY_STATUS(in.expectEnd());
+    return tagOf("refresh", ObjectKind::kMaterializedView);
+}
+
+Result<std::string> runTruncate(StatementReader& in, const StatementScope& scope)
+{
+    in.accept({"table"});
+    do {
+        in.accept({"only"});
+        const Token& at = in.peek();
+        FS_TRY(const CatalogObject* const table,
+               readObjectOfKind(in, ObjectKind::kTable, false, scope));
+        if (table->stream != 0 && shapeOf(*table).primaryKey.empty()) {
+            FS_TRY_STATUS(replaceStream(table->id, at, scope));
+            continue;
+        }
+        const Tokens deletion =
+            (QueryWriter(at.at) << "FROM " + qualifiedName(scope.catalog, *table)).take();
+        StatementReader rest(deletion);
+        FS_TRY_STATUS(runDelete(rest, scope));
+    } while (in.accept({","}));
+    if (!in.accept({"cascade"})) in.accept({"restrict"});
+    FS_TRY_STATUS(in.expectEnd());
+    return tagOf("truncate", ObjectKind::kTable);
+}
+
+Status runShow(StatementReader& in, const StatementScope& scope, pg::Cursor& rows)
+{
+    const bool showsJobs = in.accept({"jobs"});
+    if (showsJobs || in.accept({"objects"})) {
+        FS_TRY_STATUS(in.expectEnd());
+        return showsJobs ? showJobs(scope, rows) : showObjects(scope.catalog, rows);
+    }
+    FS_TRY_STATUS(in.expect({"create"}));
+    FS_TRY(const ObjectKind kind, expectKind(in));
+    FS_TRY(const CatalogObject* const object, readObjectOfKind(in, kind, false, scope, true));
+    FS_TRY_STATUS(in.expectEnd());
+    return setTextRows(
+        rows, {"name", "statement"},
+        {{scope.catalog.fullName(*object), createStatementOf(scope.catalog, *object)}});
+}
+
+}  // namespace foreshard::catalog

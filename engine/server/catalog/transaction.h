@@ -1,0 +1,65 @@
+#pragma once
+// Transaction collects one connection's changes to the catalog and to pushed tables. Nothing leaves
+// the machine before commit(), which checks the changes against what was committed meanwhile.
+#include "engine/server/catalog/cluster_catalog.h"
+
+namespace foreshard::catalog {
+
+class Transaction {
+public:
+    // Borrows both.
+    Transaction(ClusterCatalog& cluster, pg::QueryMemory& memory)
+        : cluster_(cluster), reservation_(memory)
+    {
+    }
+
+    // The newest catalog with this transaction's edits. The pointer stays the same until it
+    // changes.
+    Result<SharedJobCatalog> draft(const MayWait& mayWait);
+    // After an error, these two have added nothing.
+    Status add(CatalogEdit edit, const MayWait& mayWait);
+    // A write with a key must be the transaction's only one.
+    Status add(const CatalogObject& table, TableWrite write);
+
+    // Whether only this transaction has the table's stream.
+    bool isNew(const CatalogObject& table) const;
+    // The table's committed rows as this transaction has changed them.
+    sql::RowPages withOwnRows(std::uint64_t stream, sql::RowPages committed,
+                              const sql::WantedKeys& keys) const;
+    // How long the stream was after the connection's last committed write.
+    std::uint64_t writtenEnd(std::uint64_t stream) const;
+
+    std::size_t mark() const { return steps_.size(); }
+    void rollBack(std::size_t mark);
+    // Call rollBack(0) afterwards. kStale: nothing has changed.
+    Status commit(const MayWait& mayWait);
+
+private:
+    struct Step {
+        CatalogEdit edit = {};
+        std::uint64_t stream = 0;  // without an edit
+        std::size_t editsBefore = 0;
+        std::size_t bytes = 0;  // of all steps so far
+    };
+    struct OwnRows {
+        void index(std::size_t first);
+
+        std::shared_ptr<PushedTable> table;
+        TableWrite write = {};
+        std::map<Bytes, std::size_t> newest = {};  // by key: an index into the edits
+    };
+
+    Status replay(JobCatalog& catalog) const;
+    Status storeRows(const JobCatalog& catalog, bool& hasChanged, const MayWait& mayWait);
+    Status storeCatalog(const MayWait& mayWait);
+
+    ClusterCatalog& cluster_;
+    pg::Cursor reservation_;
+    std::vector<Step> steps_;
+    std::map<std::uint64_t, OwnRows> rows_;  // by stream
+    SharedJobCatalog base_;
+    SharedJobCatalog draft_;  // base_ after the steps; null: to be computed
+    std::map<std::uint64_t, std::uint64_t> writtenEnds_;
+};
+
+}  // namespace foreshard::catalog

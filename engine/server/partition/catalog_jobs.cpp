@@ -1,0 +1,114 @@
+#include "engine/server/partition/catalog_jobs.h"
+
+#include "engine/common/model/job.h"
+#include "engine/connectors/drivers/sources.h"
+#include "engine/connectors/format/database_changes.h"
+#include "engine/connectors/format/source_kinds.h"
+#include "engine/connectors/postgres/replication_slots.h"
+#include "engine/connectors/postgres/table_address.h"
+#include "engine/dataflow/shuffle/partitioned_job.h"
+#include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/config/config_line.h"
+#include "engine/server/host/pipeline_options.h"
+#include "engine/server/partition/partition_options.h"
+#include "engine/server/partition/server_trials.h"
+
+#include <numeric>
+
+namespace foreshard {
+namespace {
+
+Bytes settingLinesOf(const catalog::JobDefinition& definition)
+{
+    std::map<std::string, std::string> flags = definition.flags;
+    flags["query"] = definition.sql;
+    // The cluster's predictor serves only the deployed job.
+    flags["predictor"] = "off";
+    Bytes lines;
+    for (const auto& [name, value] : flags) {
+        const auto kind = name == "follow" && (value == "true" || value == "false")
+                              ? ConfigValue::Kind::kBool
+                              : ConfigValue::Kind::kString;
+        lines += formatConfigLine(name, {kind, {value}}) + '\n';
+    }
+    return lines;
+}
+
+Status checkSources(const RunWords& words, const StreamSchema& schema, const CatalogJob& job,
+                    const std::string& machine)
+{
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(words));
+    for (std::size_t i = 0; i < uris.size(); ++i) {
+        if (job.streams.at(i) != 0) continue;
+        const std::string name = "source " + sourceText(schema, i);
+        if (uris[i].starts_with("zmq:"))
+            return Error{Errc::kUnsupported, name + ": only the deployed job accepts producers"}
+                .withAdvice("create a table without a connector, and INSERT or POST its rows");
+        FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, i)));
+        if (uri.kind == SourceKind::kServer) FS_TRY_STATUS(testSource(uris[i]).during(name));
+        FS_TRY_STATUS(checkSourceFile(uri, words, machine).during(name));
+    }
+    return {};
+}
+
+Status dropReplicationSlots(const RunWords& words)
+{
+    FS_TRY(const std::vector<std::string> uris, sourceUrisOf(words));
+    for (const std::string& uri : uris) {
+        if (!uri.starts_with(kDatabaseLogPrefix)) continue;
+        FS_TRY(const cdc::TableAddress table, cdc::TableAddress::parse(uri));
+        cdc::Session session;
+        FS_TRY_STATUS(session.open(table.server));
+        const Status dropped = cdc::dropSlot(session, table.options.slot);
+        if (!dropped.ok() && dropped.error().code != Errc::kNotFound)
+            return dropped.error().during("drop replication slot " + table.options.slot);
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine,
+                                                   const catalog::JobDefinition& definition,
+                                                   CatalogJob& job)
+{
+    FS_TRY(const Membership here, machine.folder.read());
+    const Bytes lines = settingLinesOf(definition);
+    const Result<RunWords> words = machine.readSettings(machine.writeSettings(lines, {}));
+    if (!words.ok()) return words.error().withoutPosition().withAdvice("correct the option");
+    const Roster roster = rosterOfJob(here.roster, job);
+    FS_TRY(const EngineHostOptions options, partitionedJobOptions(*words, roster));
+    const StreamSchema& schema = options.edge.schema;
+    FS_TRY_STATUS(checkSources(*words, schema, job, here.self.name));
+    FS_TRY_STATUS(checkUnusedSinkFiles(options, roster));
+    ServerAnswers answers = trySinks(roster, options);
+    if (!answers.refusals.empty()) return answers.refusals.front();
+    for (const SinkUri& sink : sinkSettingsOf(options).sinks)
+        if (std::optional<std::string> warning = relativeSinkWarning(sink))
+            answers.warnings.push_back(std::move(*warning));
+    FS_TRY(const JobDescription description, describeJob(schema));
+    job.settings = machine.writeSettings(lines, description.storedPlan);
+    if (countShuffles(schema, job.partitions) > 0)
+        job.stages = static_cast<std::uint32_t>(description.stages.size() + 1);
+    return answers.warnings;
+}
+
+Status deleteDroppedStorage(const MachineOptions& machine, const DroppedStorage& storage)
+{
+    FS_TRY(const Membership here, machine.folder.read());
+    const Roster& roster = here.roster;
+    if (storage.stream != 0) {
+        FS_TRY(const std::shared_ptr<TableStreams> streams, TableStreams::open(roster.replica));
+        FS_TRY_STATUS(streams->remove(storage.stream));
+    }
+    const CatalogJob& job = storage.job;
+    if (job.generation == 0) return {};
+    std::vector<std::uint32_t> stages(job.stages);
+    std::iota(stages.begin(), stages.end(), 0U);
+    FS_TRY_STATUS(deleteJobStorage(roster, job.generation, job.partitions, stages));
+    if (job.settings.find("postgres-cdc") == Bytes::npos) return {};
+    FS_TRY(const RunWords words, machine.readSettings(job.settings));
+    return dropReplicationSlots(words);
+}
+
+}  // namespace foreshard

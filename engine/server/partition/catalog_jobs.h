@@ -1,0 +1,16 @@
+#pragma once
+// What a job of the catalog needs from the cluster's servers before it starts and after it is
+// dropped. Both calls block.
+#include "engine/server/catalog/job_definition.h"
+#include "engine/server/machine/machine_setup.h"
+
+namespace foreshard {
+
+// See ClusterCatalog::Host::prepare.
+Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine,
+                                                   const catalog::JobDefinition& definition,
+                                                   CatalogJob& job);
+// Deletes the streams, checkpoints and replication slots. May be repeated.
+Status deleteDroppedStorage(const MachineOptions& machine, const DroppedStorage& storage);
+
+}  // namespace foreshard

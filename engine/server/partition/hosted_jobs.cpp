@@ -1,0 +1,285 @@
+#include "engine/server/partition/hosted_jobs.h"
+
+#include "engine/cluster/membership/generation_change.h"
+#include "engine/common/env/real/posix_io.h"
+#include "engine/common/model/plain_text.h"
+#include "engine/job/migration/migration.h"
+#include "engine/server/partition/catalog_jobs.h"
+#include "engine/server/partition/partition_options.h"
+#include "engine/server/pgwire/server.h"
+
+#include <charconv>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kReconcileJobsEvery = 1s;
+constexpr Nanos kWriteFolderAgainAfter = 5s;
+// Every machine that hears the leader has stopped its workers by then.
+constexpr Nanos kDroppedStorageKept = 5s;
+constexpr Nanos kDeleteStorageAgainAfter = 30s;
+
+std::string jobsFolderOf(const MachineOptions& machine) { return machine.folder.path + "/jobs"; }
+
+std::string folderNameOf(const CatalogJob& job)
+{
+    return std::to_string(job.since) + '-' + generationName(job.generation);
+}
+
+std::pair<std::uint64_t, std::uint64_t> idOfStorage(const DroppedStorage& storage)
+{
+    return {storage.stream, storage.job.generation};
+}
+
+// Calls `done` once each copy of the result has been called.
+std::function<void(bool)> afterAll(std::size_t count, const std::function<void(bool)>& done)
+{
+    const auto state = std::make_shared<std::pair<std::size_t, bool>>(count, true);
+    return [state, done](bool succeeded) {
+        state->second = state->second && succeeded;
+        if (--state->first == 0) done(state->second);
+    };
+}
+
+}  // namespace
+
+HostedJobs::HostedJobs(const MachineOptions& options, const Membership& here, const Env& env,
+                       RosterFollower& follower)
+    : options_(options),
+      env_(env),
+      follower_(follower),
+      rosterVersion_(here.roster.version),
+      set_({here.self.name, options.log, std::bind_front(&HostedJobs::takeCatalog, this),
+            std::bind_front(&catalog::ClusterCatalog::showJobs, &catalog_)}),
+      catalog_(hostOfCatalog(), here.roster)
+{
+    env_.strand.post([this] { tick(); });
+}
+
+catalog::ClusterCatalog::Host HostedJobs::hostOfCatalog()
+{
+    catalog::ClusterCatalog::Host host;
+    host.order = [this](CatalogOrder order) {
+        env_.strand.post([this, order = std::move(order)] { set_.order(order); });
+    };
+    host.askJob = [this](std::uint64_t generation, std::uint32_t partition, SharedBytes message) {
+        env_.strand.post([=, this, message = std::move(message)] {
+            const auto job = jobs_.find(generation);
+            if (job != jobs_.end() && job->second->machine != nullptr)
+                job->second->machine->router().services().send({{}, partition}, kViewService,
+                                                               message);
+        });
+    };
+    host.prepare = std::bind_front(prepareCatalogJob, std::cref(options_));
+    if (options_.pgServer != nullptr) host.viewBytesMax = options_.pgServer->viewBytesMax();
+    host.refusesChanges = options_.refusesTasks;
+    return host;
+}
+
+MachineOptions HostedJobs::optionsOf(const CatalogObject& object) const
+{
+    MachineOptions own = options_;
+    own.folder = {jobsFolderOf(options_) + '/' + folderNameOf(object.job), options_.folder.path};
+    own.job = printable(current_->fullName(object));
+    own.log = [log = options_.log, prefix = "job " + own.job + ": "](LogLevel level, LogLine line) {
+        log(level, {line.topic, prefix + std::string(line.text)});
+    };
+    return own;
+}
+
+void HostedJobs::follow(const Roster& roster)
+{
+    if (rosterVersion_.exchange(roster.version) == roster.version) return;
+    catalog_.showRoster(roster);
+    env_.strand.post([this] {
+        for (const auto& [generation, job] : jobs_)
+            if (const CatalogObject* const object = current_->ownerOfJob(generation))
+                files_.post([this, folder = job->options.folder, settings = object->job] {
+                    static_cast<void>(writeFolder(folder, settings));
+                });
+    });
+}
+
+void HostedJobs::takeCatalog(SharedJobCatalog catalog)
+{
+    current_ = std::move(catalog);
+    catalog_.showCatalog(current_);
+    // The leader may be telling of its catalog while it iterates over the jobs.
+    env_.strand.post([this] {
+        reconcile();
+        removeUnusedFolders();
+    });
+}
+
+void HostedJobs::tick()
+{
+    env_.strand.postAfter(kReconcileJobsEvery, [this] { tick(); });
+    if (!current_ || !set_.leads()) return deletions_.clear();
+    std::map<std::pair<std::uint64_t, std::uint64_t>, Instant> next;
+    const Instant now = env_.strand.now();
+    for (const DroppedStorage& storage : current_->dropped) {
+        const auto known = deletions_.find(idOfStorage(storage));
+        Instant& due = next[idOfStorage(storage)] =
+            known != deletions_.end() ? known->second : now + kDroppedStorageKept;
+        if (due > now) continue;
+        due = now + kDeleteStorageAgainAfter;
+        cleaner_.post([this, storage] { deleteStorage(storage); });
+    }
+    deletions_ = std::move(next);
+}
+
+void HostedJobs::reconcile()
+{
+    if (isStopping_) return;
+    for (const auto& [generation, job] : jobs_)
+        if (job->machine != nullptr && current_->ownerOfJob(generation) == nullptr)
+            stop(generation, *job);
+    for (const CatalogObject& object : current_->objects) {
+        const std::uint64_t generation = object.job.generation;
+        if (generation == 0) continue;
+        const auto [entry, isNew] = jobs_.try_emplace(generation);
+        if (!isNew) {
+            entry->second->options.job = printable(current_->fullName(object));
+            continue;
+        }
+        Job* const job =
+            (entry->second = std::make_unique<Job>(optionsOf(object), env_.strand, follower_))
+                .get();
+        files_.post([this, job, settings = object.job] {
+            const Result<Roster> roster = writeFolder(job->options.folder, settings);
+            if (roster.ok()) return env_.strand.post([=, this] { run(*job, settings, *roster); });
+            job->options.log(LogLevel::kWarning,
+                             "cannot start on this machine: " + roster.error().message);
+            env_.strand.postAfter(kWriteFolderAgainAfter, [this, settings] {
+                jobs_.erase(settings.generation);
+                reconcile();
+            });
+        });
+    }
+}
+
+void HostedJobs::run(Job& job, const CatalogJob& settings, const Roster& roster)
+{
+    if (isStopping_) return;
+    JobMachine& machine = set_.add(settings, job.workers, job.options.log);
+    job.machine = &machine;
+    job.repairs = std::make_unique<Repairs>(env_, machine.agent(), job.options, roster);
+    job.repairs->driver.start();
+    job.workers.reportTo(machine.agent(), std::bind_front(&ServiceRouter::route, &machine.router()),
+                         job.repairs->driver);
+    job.views =
+        machine.router().services().listen(kViewService, env_.strand,
+                                           [this, generation = settings.generation](
+                                               const ServicePeer& from, const SharedBytes& reply) {
+                                               catalog_.receive(generation, from.partition, reply);
+                                           });
+    if (const Status started = machine.start(); !started.ok()) follower_.fail(started.error());
+    reconcile();
+}
+
+void HostedJobs::stop(std::uint64_t generation, Job& job)
+{
+    if (std::exchange(job.isStopping, true)) return;
+    job.machine->agent().shutDown([this, generation, &job] {
+        files_.post([this, generation, &job] {
+            job.repairs->strand.stop();
+            env_.strand.post([this, generation, &job] {
+                job.repairs.reset();
+                job.views.reset();
+                set_.remove(generation);
+                jobs_.erase(generation);
+                removeUnusedFolders();
+            });
+        });
+    });
+}
+
+bool HostedJobs::isIdle() const
+{
+    return std::ranges::all_of(jobs_, [](const auto& one) { return one.second->workers.isIdle(); });
+}
+
+std::vector<HostedJobs::Job*> HostedJobs::runningJobs()
+{
+    std::vector<Job*> running;
+    for (const auto& [generation, job] : jobs_)
+        if (job->machine != nullptr && !job->isStopping) running.push_back(job.get());
+    return running;
+}
+
+void HostedJobs::drainWith(Agent& deployed, const std::function<void(bool)>& done)
+{
+    isStopping_ = true;
+    const std::vector<Job*> running = runningJobs();
+    const auto drained = afterAll(running.size() + 1, done);
+    deployed.drain(drained);
+    for (Job* const job : running)
+        job->machine->agent().drain(drained);
+}
+
+void HostedJobs::shutDown(const Strand::Task& done)
+{
+    isStopping_ = true;
+    const std::vector<Job*> running = runningJobs();
+    const auto stopped = afterAll(running.size() + 1, [done](bool /*all*/) { done(); });
+    for (Job* const job : running)
+        job->machine->agent().shutDown([this, job, stopped] {
+            job->repairs->driver.flush(
+                [this, stopped] { env_.strand.post([stopped] { stopped(true); }); });
+        });
+    stopped(true);
+}
+
+Result<Roster> HostedJobs::writeFolder(const MachineFolder& folder, const CatalogJob& job) const
+{
+    FS_TRY(const Membership here, options_.folder.read());
+    Roster roster = rosterOfJob(here.roster, job);
+    PosixDisk disk;
+    disk.keepPrivate(options_.folder.path);
+    FS_TRY_STATUS(disk.createDirectories(generationFolder(folder.path, roster)));
+    FS_TRY_STATUS(folder.keep(roster));
+    return roster;
+}
+
+// A leader that is cut off may tell of an old catalog, so the folder of a newer job stays.
+void HostedJobs::removeUnusedFolders()
+{
+    std::set<std::string> used;
+    for (const auto& [generation, job] : jobs_)
+        used.insert(job->options.folder.path);
+    if (isStopping_) return;
+    files_.post([this, used, version = current_->version] {
+        const Result<std::vector<std::string>> names = PosixDisk().list(jobsFolderOf(options_));
+        for (const std::string& name : names.ok() ? *names : std::vector<std::string>()) {
+            const std::string path = jobsFolderOf(options_) + '/' + name;
+            std::uint64_t since = UINT64_MAX;
+            std::from_chars(name.data(), name.data() + name.size(), since);
+            if (since > version || used.contains(path)) continue;
+            if (const Status removed = removeTree(path); !removed.ok())
+                options_.log(LogLevel::kWarning, "machine: " + removed.error().message);
+        }
+    });
+}
+
+void HostedJobs::deleteStorage(const DroppedStorage& storage)
+{
+    const Instant until = cleaner_.now() + kDeleteStorageAgainAfter;
+    const MayWait mayWait = [&]() -> Status {
+        return cleaner_.now() < until ? Status{} : Error{Errc::kTimeout, "no leader answers"};
+    };
+    Status status = deleteDroppedStorage(options_, storage);
+    if (status.ok())
+        status = catalog_.commit(
+            [id = idOfStorage(storage)](JobCatalog& catalog) {
+                std::erase_if(catalog.dropped,
+                              [&id](const auto& one) { return idOfStorage(one) == id; });
+                return Status{};
+            },
+            mayWait);
+    if (!status.ok())
+        options_.log(LogLevel::kWarning,
+                     "machine: the storage of a dropped object is not deleted yet: "
+                         + status.error().message);
+}
+
+}  // namespace foreshard

@@ -1,0 +1,72 @@
+#pragma once
+// HostedJobs runs the jobs of the catalog on one machine. Each job has a folder, worker processes
+// and repairs of its own, so that one starts, fails or stops while the others keep running. Call it
+// on the machine's strand. Lives as long as the process.
+#include "engine/cluster/jobs/job_set.h"
+#include "engine/server/catalog/cluster_catalog.h"
+#include "engine/server/partition/repairs.h"
+#include "engine/server/partition/worker_processes.h"
+
+namespace foreshard {
+
+class HostedJobs {
+public:
+    // The references outlive this object.
+    HostedJobs(const MachineOptions& options, const Membership& here, const Env& env,
+               RosterFollower& follower);
+
+    void addTo(PartitionMachine::Options& machine) { set_.addTo(machine); }
+    void start(PartitionMachine& machine) { set_.start(machine); }
+    // Any thread may call these two.
+    void follow(const Roster& roster);
+    catalog::ClusterCatalog& catalog() { return catalog_; }
+
+    bool isIdle() const;
+    // As those of Agent, for all jobs. `deployed` is drained at the same time.
+    void drainWith(Agent& deployed, const std::function<void(bool)>& done);
+    void shutDown(const Strand::Task& done);
+
+private:
+    struct Job {
+        Job(MachineOptions own, Strand& strand, RosterFollower& follower)
+            : options(std::move(own)), workers(options, strand, follower)
+        {
+        }
+
+        MachineOptions options;
+        WorkerProcesses workers;
+        JobMachine* machine = nullptr;  // null until the folder exists
+        std::unique_ptr<Repairs> repairs;
+        std::shared_ptr<void> views;
+        bool isStopping = false;
+    };
+
+    catalog::ClusterCatalog::Host hostOfCatalog();
+    MachineOptions optionsOf(const CatalogObject& object) const;
+    void takeCatalog(SharedJobCatalog catalog);
+    void tick();
+    void reconcile();
+    std::vector<Job*> runningJobs();
+    void removeUnusedFolders();
+    void run(Job& job, const CatalogJob& settings, const Roster& roster);
+    void stop(std::uint64_t generation, Job& job);
+    // These two block, on files_ and on cleaner_.
+    Result<Roster> writeFolder(const MachineFolder& folder, const CatalogJob& job) const;
+    void deleteStorage(const DroppedStorage& storage);
+
+    const MachineOptions& options_;
+    Env env_;
+    RosterFollower& follower_;
+    std::atomic<std::uint64_t> rosterVersion_;
+    SharedJobCatalog current_;
+    std::map<std::uint64_t, std::unique_ptr<Job>> jobs_;  // by generation
+    // When to delete each of JobCatalog::dropped, by its stream and generation.
+    std::map<std::pair<std::uint64_t, std::uint64_t>, Instant> deletions_;
+    bool isStopping_ = false;
+    JobSet set_;
+    catalog::ClusterCatalog catalog_;
+    StrandThread files_{"fs-job-files"};
+    StrandThread cleaner_{"fs-job-cleaner"};
+};
+
+}  // namespace foreshard

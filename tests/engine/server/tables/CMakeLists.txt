@@ -1,0 +1,1 @@
+fs_add_test(tst_pushed_table SOURCES tst_pushed_table.cpp DEPENDS fs_server_tables)

@@ -1,0 +1,89 @@
+"""A cluster without a job, and its operator's connections."""
+import json
+import re
+import subprocess
+import urllib.error
+import urllib.request
+from base64 import b64encode
+
+import psycopg
+from postgres import BIN
+from program import ProgramTest, reserve_port
+
+
+class OperatorClient:
+    """For a test that has a connection `db`."""
+
+    def rows(self, query, *values, on=None):
+        cursor = (on or self.db).execute(query, values or None)
+        return cursor.fetchall() if cursor.description else cursor.statusmessage
+
+    def await_rows(self, query, expected):
+        try:
+            self.wait_for(lambda: self.rows(query) == expected)
+        finally:
+            self.assertEqual(self.rows(query), expected)
+
+    def assert_fails(self, state, query, *values, on=None):
+        with self.assertRaises(psycopg.Error) as raised:
+            self.rows(query, *values, on=on)
+        self.assertEqual(raised.exception.sqlstate, state, raised.exception)
+        return str(raised.exception)
+
+    def jobs(self):
+        cursor = self.db.cursor(row_factory=psycopg.rows.namedtuple_row)
+        return {job.name: job for job in cursor.execute("SHOW JOBS")}
+
+
+class CatalogTest(OperatorClient, ProgramTest):
+    """Uses `foreshard cluster up`."""
+    maxDiff = None
+    MACHINES = 1
+
+    def setUp(self):
+        super().setUp()
+        self.cluster, self.http_port = self.folder / "foreshard-cluster", reserve_port()
+        self.addCleanup(self.call, "cluster", "down")
+        self.start_cluster()
+
+    def start_cluster(self, *flags):
+        self.printed = self.call("cluster", "up", "--machines", self.MACHINES, "--http-listen",
+                                 f"127.0.0.1:{self.http_port}", *flags).stdout
+        _, self.port, _, _, self.password = self.read("foreshard-cluster/pgpass").strip().split(":")
+        self.db = self.connect()
+
+    def restart_cluster(self):
+        self.call("cluster", "down")
+        self.start_cluster()
+
+    def connect(self, user="operator", password=None, **options):
+        connection = psycopg.connect(host="127.0.0.1", port=self.port, user=user, dbname="shop",
+                                     password=password or self.password,
+                                     **{"autocommit": True} | options)
+        self.addCleanup(connection.close)
+        return connection
+
+    def psql(self, script):
+        """Runs the command that `cluster up` has printed."""
+        command = re.search(r"SQL: +(.*)", self.printed)[1].replace(" psql ", f" {BIN}/psql ")
+        done = subprocess.run(command + " -XAtq -v ON_ERROR_STOP=1", shell=True, input=script,
+                              capture_output=True, text=True, timeout=120, cwd=self.folder)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout
+
+    def authorization(self, login=None):
+        return "Basic " + b64encode((login or f"operator:{self.password}").encode()).decode()
+
+    def post(self, table, body, kind="application/json", login=None, **headers):
+        """The status and the reply."""
+        headers = {name.replace("_", "-"): value for name, value in headers.items()}
+        request = urllib.request.Request(
+            f"http://127.0.0.1:{self.http_port}/tables/{table}", body.encode(),
+            {"Content-Type": kind, "Authorization": self.authorization(login)} | headers)
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        try:
+            with opener.open(request, timeout=120) as reply:
+                return reply.status, json.load(reply)
+        except urllib.error.HTTPError as refusal:
+            with refusal:
+                return refusal.code, json.load(refusal)

@@ -1,0 +1,202 @@
+"""CREATE, ALTER and DROP in a cluster, and the jobs that they start and stop."""
+import json
+import re
+import sqlite3
+import unittest
+
+import psycopg
+from brokers import NatsClient
+from catalog_cluster import CatalogTest
+from postgres import Postgres
+from serving import PASSWORD, Subscription
+
+
+class Catalog(CatalogTest):
+    def streams(self):
+        port, password = re.search(r':(\d+)".*password: "(\w+)"',
+                                   self.read("foreshard-cluster/nats.conf"), re.S).groups()
+        client = NatsClient(int(port), {"user": "foreshard", "pass": password})
+        names = client.api("STREAM.NAMES")["streams"] or []
+        client.close()
+        return set(names)
+
+    def test_the_printed_command_leads_to_a_live_view(self):
+        self.assertEqual(self.psql("""
+            CREATE TABLE orders (customer text, total int);
+            INSERT INTO orders VALUES ('ann', 20), ('bob', 35);
+            CREATE MATERIALIZED VIEW spent AS SELECT customer, sum(total) FROM orders GROUP BY 1;
+            INSERT INTO orders VALUES ('ann', 10);
+            SELECT * FROM spent ORDER BY 1;"""), "ann|30\nbob|35\n")
+        status = self.call("ctl", "--connect", f"ipc://{self.cluster}/m0/ctl.sock", "--job",
+                           "spent", "--partition", 0, "status", "--json")
+        self.assertIn("FS_table_", json.loads(status.stdout)["source"]["uri"])
+        port = self.port
+        self.restart_cluster()
+        self.assertEqual(self.port, port)
+        self.rows("INSERT INTO orders VALUES ('bob', 1)")
+        self.assertEqual(self.rows("TABLE spent ORDER BY 1"), [("ann", 30), ("bob", 36)])
+
+    def test_objects_keep_their_dependencies_through_renaming(self):
+        before = self.streams()
+        self.rows("""
+            CREATE SCHEMA shop;
+            CREATE TABLE shop.orders (id int PRIMARY KEY, total int);
+            CREATE TABLE orders (id int, note text);
+            CREATE FUNCTION gross(net int) RETURNS int RETURN net * 2;
+            CREATE VIEW shop.large (id, gross) AS SELECT id, gross(total) FROM shop.orders
+                WHERE total / 10 > 0;
+            CREATE MATERIALIZED VIEW noted AS WITH orders AS (TABLE shop.large)
+                SELECT o.gross, n.note FROM orders o JOIN public.orders n USING (id);
+            CREATE MATERIALIZED VIEW counted AS SELECT count(*) FROM noted;
+            INSERT INTO shop.orders VALUES (1, 9), (2, 30);
+            INSERT INTO orders VALUES (1, 'small'), (2, 'large')""")
+        self.rows("ALTER SCHEMA shop RENAME TO store; ALTER TABLE store.orders RENAME TO sales;"
+                  "ALTER MATERIALIZED VIEW noted RENAME TO notes")
+        self.assertEqual(self.rows("TABLE store.large"), [(2, 60)])
+        self.assertEqual(self.rows("TABLE notes"), [(60, "large")])
+        self.assertEqual(self.rows("TABLE counted"), [(1,)])
+        self.assertIn(("store.large", "view", "store.sales, gross"), self.rows("SHOW OBJECTS"))
+        for state, statement in [
+                ("2BP01", "DROP TABLE store.sales"), ("2BP01", "DROP FUNCTION gross(int)"),
+                ("2BP01", "DROP SCHEMA store"), ("2BP01", "ALTER FUNCTION gross RENAME TO g"),
+                ("42809", "DROP VIEW notes"), ("42P01", "DROP TABLE sales"),
+                ("42P07", "ALTER TABLE notes RENAME TO orders"), ("42P06", "CREATE SCHEMA public"),
+                ("42P07", "CREATE VIEW orders AS SELECT 1"), ("3F000", "CREATE TABLE a.b (c int)"),
+                ("42703", "CREATE MATERIALIZED VIEW v AS SELECT missing FROM orders"),
+                ("22023", "CREATE MATERIALIZED VIEW v WITH (size = 1) AS TABLE orders"),
+                ("0A000", "CREATE TABLE t (a int UNIQUE)"), ("0A000", "CREATE INDEX ON orders (id)")]:
+            with self.subTest(statement):
+                self.assert_fails(state, statement)
+
+        script = [self.rows(f"SHOW CREATE {kind} {name}")[0][1]
+                  for name, kind, _ in self.rows("SHOW OBJECTS")]
+        self.rows("DROP SCHEMA store CASCADE; DROP TABLE IF EXISTS orders, missing;"
+                  "DROP FUNCTION gross")
+        self.assertEqual(self.rows("SHOW OBJECTS"), [])
+        self.wait_for(lambda: self.streams() == before
+                      and not list((self.cluster / "m0/jobs").iterdir()))
+        self.rows(";".join(script))
+        self.rows("INSERT INTO store.sales VALUES (3, 10); INSERT INTO orders VALUES (3, 'new')")
+        self.assertEqual(self.rows("TABLE notes"), [(20, "new")])
+
+    def test_a_transaction_changes_the_catalog_at_its_commit(self):
+        other, before = self.connect(), self.streams()
+        create = "BEGIN; CREATE TABLE t (n int); INSERT INTO t VALUES (1)"
+        self.rows(create + "; CREATE MATERIALIZED VIEW v AS TABLE t")
+        self.assertEqual(self.rows("TABLE t"), [(1,)])
+        self.assertIn("COMMIT first", self.assert_fails("55000", "TABLE v"))
+        self.assert_fails("42P01", "TABLE t", on=other)
+        self.rows("ROLLBACK")
+        self.rows(create)
+        self.rows("CREATE VIEW t AS SELECT 2 AS n", on=other)
+        self.assert_fails("42P07", "COMMIT")
+        self.assertEqual((self.rows("TABLE t"), self.streams()), ([(2,)], before))
+
+    def test_subscriptions_stay_open_while_other_views_come_and_go(self):
+        self.rows("CREATE TABLE t (n int); CREATE MATERIALIZED VIEW total AS SELECT sum(n) FROM t;"
+                  "INSERT INTO t VALUES (1)")
+        self.assertEqual(self.rows("TABLE total"), [(1,)])
+        changes = Subscription(self.connect(), "total")
+        self.assertEqual(changes.next_commit(), [(1,)])
+        self.rows("CREATE MATERIALIZED VIEW other WITH (partitions = 2) AS "
+                  "SELECT n, count(*) FROM t GROUP BY n")
+        self.await_rows("TABLE other", [(1, 1)])
+        self.rows("DROP MATERIALIZED VIEW other; INSERT INTO t VALUES (2)")
+        self.assertEqual(changes.next_commit(), [(3,)])
+        self.rows("DROP MATERIALIZED VIEW total")
+        with self.assertRaisesRegex(psycopg.Error, "dropped"):
+            changes.next_commit()
+
+    def test_the_statements_of_a_job_file_give_its_results(self):
+        self.append("orders.csv", "at,customer,total", "2026-03-01 10:00:05,ann,20",
+                    "2026-03-01 10:00:40,ann,35", "2026-03-01 10:01:05,bob,7")
+        job = """
+            CREATE TABLE orders (at timestamp, customer text, total int,
+                WATERMARK FOR at AS at - INTERVAL '1' SECOND) WITH (path = '{0}/orders.csv');
+            CREATE TABLE spent WITH (connector = 'sqlite', path = '{0}/{1}.db');
+            CREATE VIEW windows AS SELECT * FROM TABLE(TUMBLE(TABLE orders, DESCRIPTOR(at),
+                INTERVAL '1' MINUTE));
+            INSERT INTO spent SELECT customer, sum(total) / 2 AS half FROM windows
+                GROUP BY window_start, window_end, customer"""
+        self.finish("--query", "SET dialect = 'postgresql';" + job.format(self.folder, "run"))
+        self.rows(job.format(self.folder, "typed"))
+
+        def stored(name):
+            try:
+                with sqlite3.connect(self.folder / name) as database:
+                    return sorted(database.execute("SELECT customer, half FROM spent"))
+            except sqlite3.OperationalError:
+                return None
+        self.assertEqual(stored("run.db"), [("ann", 27), ("bob", 3)])
+        self.wait_for(lambda: self.jobs()["spent_sink"].records == 3)
+        self.wait_for(lambda: any(stored(one.name) for one in self.folder.glob("typed*.db")))
+
+    def test_only_an_operator_changes_anything(self):
+        self.rows("CREATE TABLE t (n int); INSERT INTO t VALUES (7);"
+                  "CREATE VIEW half AS SELECT n / 2 AS n FROM t")
+        reader = self.connect("foreshard", PASSWORD)
+        self.assertEqual(self.rows("TABLE half", on=reader), [(3,)])
+        for statement in ("INSERT INTO t VALUES (1)", "DROP VIEW half", "TRUNCATE t",
+                          "COPY t FROM STDIN", "BEGIN READ WRITE; CREATE SCHEMA s"):
+            self.assertIn("login is read-only", self.assert_fails("25006", statement, on=reader))
+        self.assertEqual(self.post("t", '{"n": 1}', login=f"foreshard:{PASSWORD}")[0], 403)
+        self.assertEqual(self.rows("TABLE t"), [(7,)])
+
+    def test_the_catalog_outlasts_a_deployment(self):
+        self.rows("CREATE TABLE t (n int); INSERT INTO t VALUES (7);"
+                  "CREATE MATERIALIZED VIEW own AS SELECT n / 2 AS n FROM t")
+        self.append("in.csv", "n", "3")
+        self.append("job.sql", f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');",
+                    "CREATE MATERIALIZED VIEW deployed AS SELECT n FROM i")
+        self.call("ctl", "--connect", f"ipc://{self.cluster}/m0/ctl.sock", "job", "deploy",
+                  "job.sql")
+        self.db = self.connect()
+        self.await_rows("SELECT * FROM own JOIN deployed USING (n)", [(3,)])
+        self.assertIn("deployed job", self.assert_fails("42P07", "DROP VIEW deployed"))
+
+
+class Databases(CatalogTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.postgres = Postgres(cls, "wal_level=logical")
+
+    def test_a_secret_is_used_and_never_shown_and_slots_are_dropped(self):
+        database = self.enterContext(psycopg.connect(self.postgres.conninfo, autocommit=True))
+        database.execute("CREATE USER app SUPERUSER PASSWORD 'hunter2';"
+                         "CREATE TABLE items (id int PRIMARY KEY, price int);"
+                         "INSERT INTO items VALUES (1, 5)")
+        url = f"url = 'postgres://app@127.0.0.1:{self.postgres.port}/postgres'"
+        self.assertIn("CREATE SECRET", self.assert_fails(
+            "22023", f"CREATE TABLE t WITH (connector = 'postgres', {url}, password = 'hunter2')"))
+        self.rows(f"""
+            CREATE SECRET login AS 'hunter2';
+            CREATE TABLE items WITH (connector = 'postgres-cdc', {url}, password = SECRET login);
+            ALTER TABLE items RENAME TO prices;
+            CREATE TABLE sales (item int, pieces int);
+            CREATE MATERIALIZED VIEW revenue AS SELECT item, sum(pieces * price) AS amount
+                FROM sales JOIN prices ON item = id GROUP BY item;
+            CREATE SINK report FROM revenue
+                WITH (connector = 'postgres', {url}, password = SECRET login);
+            INSERT INTO sales VALUES (1, 2)""")
+        self.await_rows("TABLE revenue", [(1, 10)])
+        database.execute("UPDATE items SET price = 6")
+        self.wait_for(lambda: self.rows("SELECT to_regclass('report')", on=database) != [(None,)]
+                      and self.rows("SELECT item, amount FROM report", on=database) == [(1, 12)])
+        self.assert_fails("0A000", "CREATE TABLE t WITH (path = SECRET login)")
+        self.assert_fails("2BP01", "TRUNCATE sales")
+        shown = [self.rows(f"SHOW CREATE {kind} {name}") for name, kind, _ in self.rows("SHOW OBJECTS")]
+        for command in ("status", "events"):
+            shown.append(self.call("ctl", "--connect", f"ipc://{self.cluster}/m0/ctl.sock", "--job",
+                                   "report", "--partition", 0, "--json", command).stdout)
+        self.assertIn("password = SECRET login", str(shown))
+        self.assertNotIn("hunter2", str(shown) + self.read("foreshard-cluster/m0.log"))
+
+        slots = "SELECT count(*) FROM pg_replication_slots"
+        self.assertEqual(self.rows(slots, on=database), [(2,)])
+        self.rows("DROP SECRET login CASCADE")
+        self.wait_for(lambda: self.rows(slots, on=database) == [(0,)])
+        self.assertEqual(self.rows("TABLE sales"), [(1, 2)])
+
+
+if __name__ == "__main__":
+    unittest.main()
