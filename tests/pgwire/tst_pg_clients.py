@@ -153,7 +153,10 @@ class Clients(ServingTest):
         self.assertEqual(self.psql(f"""SELECT CASE WHEN {visible} THEN {name} ELSE {schema} || '.'
             || {name} END AS "table" FROM information_schema.tables WHERE {schema} NOT IN
             ('information_schema', 'pg_catalog') ORDER BY CASE WHEN {visible} THEN 0 ELSE 1 END, 1
-            """).split()[:3], ["sales", "spent", "foreshard.checkpoints"])
+            """).split(), ["checkpoints", "findings", "forecasts", "incidents", "sales", "shards",
+                           "spent"])
+        self.assertEqual(self.psql(r"\set QUIET on", "SET search_path = public", f"""SELECT {name}
+            FROM information_schema.tables WHERE {visible} ORDER BY 1"""), "sales\nspent\n")
         for table in "'spent'", "'public.spent'":
             parts = f"parse_ident({table})"
             self.assertCountEqual(self.psql(f"""SELECT quote_ident(column_name) AS "column",

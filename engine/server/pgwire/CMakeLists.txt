@@ -2,7 +2,8 @@
 fs_find_deferred_library(SSL libssl)
 find_library(CIVETWEB_LIBRARY civetweb REQUIRED)
 fs_add_module(server_pgwire
-    SOURCES catalog.cpp catalog_rewrite.cpp catalog_source.cpp names.cpp prepare_query.cpp
+    SOURCES catalog.cpp catalog_objects.cpp catalog_rows.cpp catalog_tables.cpp catalog_types.cpp
+        catalog_rewrite.cpp catalog_source.cpp names.cpp prepare_query.cpp
         relations.cpp resolve_names.cpp
         changes.cpp client_encoding.cpp commands.cpp copy_format.cpp http_input.cpp row_input.cpp
         cursor.cpp login.cpp parameters.cpp selects.cpp server.cpp session.cpp settings.cpp
@@ -11,3 +12,4 @@ fs_add_module(server_pgwire
     PRIVATE_DEPENDS cppzmq fs_engine_env_zmq PkgConfig::SSL PkgConfig::CRYPTO PkgConfig::SODIUM
         ${CIVETWEB_LIBRARY})
 fs_embed_text(fs_server_pgwire kPgCatalogText ${CMAKE_CURRENT_SOURCE_DIR}/catalog.sql)
+fs_embed_text(fs_server_pgwire kPgCatalogTablesText ${CMAKE_CURRENT_SOURCE_DIR}/catalog_tables.sql)

@@ -1,10 +1,9 @@
 #include "engine/server/pgwire/catalog.h"
 
-#include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/server/pgwire/catalog_objects.h"
 #include "engine/server/pgwire/system_tables.h"
-#include "engine/server/pgwire/values.h"
 
-#include <chrono>
+#include <algorithm>
 #include <set>
 
 namespace foreshard {
@@ -14,24 +13,25 @@ extern const std::string_view kPgCatalogText;
 namespace foreshard::pg {
 namespace {
 
+using sql::planner::Syntax;
+using UsedNames = std::set<std::string>;
+
 // A function's name is followed by "(".
-void addUsedNames(const Tokens& tokens, std::set<std::string>& names)
+void addUsedNames(const Syntax& node, UsedNames& names)
 {
-    for (std::size_t i = 0; i + 1 < tokens.size(); ++i)
-        if (tokens[i].isName())
-            names.insert(lowerCase(tokens[i].text) + (tokens[i + 1].is("(") ? "(" : ""));
+    if (node.type == "FuncCall") names.insert(sql::planner::calledName(node) + '(');
+    if (node.type == "RangeVar") names.insert(node["relname"].text);
+    if (node.type == "ColumnRef" && sameName(node["fields"].items.back().text, "tableoid"))
+        names.insert("tableoid");
+    for (const Syntax& item : node.items)
+        addUsedNames(item, names);
 }
 
 // Each may use the later ones.
 std::vector<Tokens> readDeclarations()
 {
-    std::string text =
-        "CREATE FUNCTION format_type(id bigint, modifier bigint) RETURNS text RETURN CASE id";
-    for (const PgType& type : allTypes())
-        text += " WHEN " + std::to_string(type.oid) + " THEN " + inQuotes(type.sqlName, '\'')
-                + " WHEN " + std::to_string(type.arrayOid) + " THEN '" + type.sqlName + "[]'";
     std::vector<Tokens> all;
-    const Status split = splitStatements(text.append(" END;").append(kPgCatalogText), all);
+    const Status split = splitStatements(kPgCatalogText, all);
     FS_CHECK(split.ok());
     std::ranges::reverse(all);
     return all;
@@ -43,9 +43,34 @@ const std::vector<Tokens>& allDeclarations()
     return kDeclarations;
 }
 
+// CREATE FUNCTION name(parameter type, ...) RETURNS type
+Signatures readSignatures()
+{
+    constexpr std::size_t kOpen = 3;
+    Signatures signatures;
+    for (const Tokens& words : allDeclarations()) {
+        if (!words[1].is("function")) continue;
+        const auto typeAt = [&words](std::size_t i) {
+            return words[i + 1].is("[") ? "" : words[i].text;
+        };
+        Signature& signature = signatures[words[2].text];
+        const std::size_t close = closingToken(words, kOpen);
+        for (std::size_t i = kOpen; i + 1 < close; i = findWord(words, i + 1, {","}))
+            signature.parameters.push_back(typeAt(i + 2));
+        signature.result = typeAt(close + 2);
+    }
+    return signatures;
+}
+
+const Signatures& allSignatures()
+{
+    static const Signatures kSignatures = readSignatures();
+    return kSignatures;
+}
+
 Catalog listSystemRelations()
 {
-    constexpr Oid kFirstOid = 12'000;
+    constexpr Oid kFirstOid = 12'400;
     Catalog catalog{{{kCatalogSchema, "pg_catalog"},
                      {kStatusSchema, "foreshard"},
                      {kInformationSchema, "information_schema"}}};
@@ -61,33 +86,31 @@ Catalog listSystemRelations()
         add(table.name, table.columns);
     for (const Tokens& declaration : allDeclarations())
         if (declaration[1].is("view")) add(declaration[2].text, {});
-    for (const char* name :
-         {"pg_collation",       "pg_constraint", "pg_depend",      "pg_extension",
-          "pg_foreign_table",   "pg_indexes",    "pg_inherits",    "pg_matviews",
-          "pg_policy",          "pg_proc",       "pg_publication", "pg_publication_namespace",
-          "pg_publication_rel", "pg_range",      "pg_rewrite",     "pg_sequence",
-          "pg_statistic_ext",   "pg_trigger",    "pg_tablespace",  "pg_roles"})
-        add(name, {});
+    for (const CatalogTable& table : catalogTables())
+        catalog.relations.push_back({table.oid, kCatalogSchema, table.name});
     return catalog;
 }
 
-std::string sessionFunctions(const std::set<std::string>& used, const Settings& settings)
+void fillConstants(Syntax& node, const CatalogSubject& subject)
 {
-    std::string text;
-    const auto constant = [&](const std::string& name, const char* type, const std::string& value) {
-        if (used.contains(name + '('))
-            text += "CREATE FUNCTION \"" + name + "\"() RETURNS " + type + " RETURN "
-                    + inQuotes(value, '\'') + ';';
-    };
-    const std::int64_t nowMs = std::chrono::system_clock::now().time_since_epoch() / 1ms;
-    constant("now", "timestamptz", sql::isoTimestamp(nowMs, {sql::TypeKind::kTimestamp}));
-    constant("current_user", "text", settings.values().at("session_authorization"));
-    constant("current_database", "text", settings.values().at("database"));
-    if (!used.contains("current_setting(")) return text;
-    text += "CREATE FUNCTION current_setting(name text) RETURNS text RETURN CASE lower(name)";
-    for (const auto& [name, value] : settings.values())
-        text += " WHEN " + inQuotes(name, '\'') + " THEN " + inQuotes(value, '\'');
-    return text + " END";
+    if (node.field == "sval" && node.text.starts_with('$'))
+        node.text = catalogConstant(node.text, subject);
+    for (Syntax& item : node.items)
+        fillConstants(item, subject);
+}
+
+// Each comes before those that use it.
+Status declareUsed(UsedNames& used, const CatalogSubject& subject, sql::QueryScope& scope)
+{
+    for (const Tokens& words : allDeclarations()) {
+        if (!used.contains(words[2].text + (words[1].is("function") ? "(" : ""))) continue;
+        FS_TRY(Syntax declaration, sql::planner::parseStatement(words, scope.dialect));
+        fillConstants(declaration, subject);
+        FS_TRY_STATUS(CatalogTypes(subject, allSignatures()).translate(declaration));
+        addUsedNames(declaration, used);
+        scope.declarations.insert(scope.declarations.begin(), std::move(declaration));
+    }
+    return {};
 }
 
 }  // namespace
@@ -98,29 +121,38 @@ const Catalog& systemCatalog()
     return kCatalog;
 }
 
-Status declareCatalog(const Tokens& query, std::vector<Tokens> views, const Settings& settings,
-                      sql::QueryScope& scope)
+Result<CatalogQuery> parseWithCatalog(Tokens query, std::vector<Tokens> views,
+                                      const CatalogSubject& subject, sql::QueryScope& scope)
 {
-    std::set<std::string> used;
-    addUsedNames(query, used);
-    for (const Tokens& declaration : views)
-        addUsedNames(declaration, used);
-    std::vector<Tokens> needed;
-    for (const Tokens& declaration : allDeclarations()) {
-        if (!used.contains(declaration[2].text + (declaration[1].is("function") ? "(" : "")))
-            continue;
-        addUsedNames(declaration, used);
-        needed.push_back(declaration);
-    }
-    FS_TRY_STATUS(splitStatements(sessionFunctions(used, settings), needed));
-    views.insert(views.begin(), needed.rbegin(), needed.rend());
-    for (Tokens& declaration : views) {
+    FS_TRY(Syntax select, sql::planner::parseStatement(std::move(query), scope.dialect));
+    UsedNames used;
+    addUsedNames(select, used);
+    for (Tokens& view : views) {
         FS_TRY(scope.declarations.emplace_back(),
-               sql::planner::parseStatement(std::move(declaration), scope.dialect));
+               sql::planner::parseStatement(std::move(view), scope.dialect));
+        addUsedNames(scope.declarations.back(), used);
     }
+    CatalogTypes types(subject, allSignatures());
+    for (const CatalogTable& table : catalogTables())
+        if (used.contains(table.name)) types.addColumnsOf(table);
+    // The translation adds and removes calls.
+    used.clear();
+    for (Syntax& view : scope.declarations) {
+        FS_TRY_STATUS(types.translate(view));
+        addUsedNames(view, used);
+    }
+    FS_TRY_STATUS(types.translateQuery(select));
+    addUsedNames(select, used);
+    // A user's function hides the one of pg_catalog.
+    for (const Syntax& declaration : scope.declarations)
+        used.erase(sql::planner::calledName(declaration) + '(');
+    FS_TRY_STATUS(declareUsed(used, subject, scope));
     for (const sql::Output& table : systemTables())
         if (used.contains(table.name)) scope.tables.push_back(table);
-    return {};
+    for (const CatalogTable& table : catalogTables())
+        if (used.contains(table.name))
+            scope.tables.push_back(table.declared(scope.dialect, used.contains("tableoid")));
+    return CatalogQuery{std::move(select), types.charColumns(), types.assignments()};
 }
 
 }  // namespace foreshard::pg

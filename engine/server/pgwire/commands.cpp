@@ -82,7 +82,8 @@ Commands::Commands(Context context, const Settings& settings)
       catalog_(context_.store, context_.changes),
       tables_(context_.store, settings_, context_.memory, context_.mayContinue),
       selects_({context_.store, catalog_, settings_, tables_, context_.mayContinue,
-                context_.memory.bytesMax / kLagShare}),
+                context_.memory.bytesMax / kLagShare,
+                [this](const Tokens& words) { return set(words); }}),
       changes_(context_.changes, context_.isOperator, tables_)
 {
 }
@@ -125,6 +126,7 @@ Status Commands::dispatch(Portal& portal, bool withRows)
     if (verb.is("declare")) return declare(words);
     if (verb.is("fetch")) return fetch(portal, withRows);
     if (verb.is("copy")) return copy(portal);
+    if (verb.is("lock")) return selects_.lock(words);
     if (!isAnyOf(verb, {"close", "deallocate", "discard"})) return refusalOf(verb);
     discard(portal);
     return {};

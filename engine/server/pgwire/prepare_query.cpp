@@ -4,6 +4,7 @@
 #include "engine/server/pgwire/resolve_names.h"
 #include "engine/server/pgwire/system_tables.h"
 
+#include <algorithm>
 #include <set>
 
 namespace foreshard::pg {
@@ -21,22 +22,36 @@ Result<Tokens> onlyStatementOf(const std::string& text, TextPosition at)
     return std::move(statements[0]);
 }
 
+bool readsOnlyCatalog(const ResolvedQuery& query)
+{
+    if (query.relations.empty()) return mentions(query.tokens, "current_schemas");
+    return std::ranges::all_of(query.relations, [](const Relation* relation) {
+        return relation->schema == kCatalogSchema || relation->schema == kInformationSchema;
+    });
+}
+
 class QueryPreparer {
 public:
     QueryPreparer(const QueryContext& context, TextPosition at) : context_(context), at_(at) {}
 
     Result<PreparedQuery> prepare(const Tokens& query)
     {
-        FS_TRY(Tokens tokens, resolve(query, nameScopeOf(context_.catalog, context_.settings), 0));
+        const NameScope names = nameScopeOf(context_.catalog, context_.settings);
         out_.scope.timeZone = context_.settings.zoneName();
+        out_.scope.dialect = context_.dialect;
+        FS_TRY(Tokens tokens, resolve(query, names, 0));
         addFunctions(tokens);
         // Views and functions are defined in PostgreSQL's dialect.
-        out_.scope.dialect = views_.empty() ? context_.dialect : sql::SqlDialect::kPostgres;
+        if (!views_.empty()) out_.scope.dialect = sql::SqlDialect::kPostgres;
         const std::size_t stored = out_.scope.tables.size();
-        FS_TRY_STATUS(declareCatalog(tokens, std::move(views_), context_.settings, out_.scope));
+        FS_TRY(CatalogQuery parsed,
+               parseWithCatalog(std::move(tokens), std::move(views_),
+                                {names, context_.settings, context_.dialect}, out_.scope));
         for (const sql::Output& table : std::span(out_.scope.tables).subspan(stored))
             out_.origins[table.name] = {table, false, table.name.substr(table.name.find('.') + 1)};
-        FS_TRY(out_.select, sql::planner::parseStatement(std::move(tokens), out_.scope.dialect));
+        out_.select = std::move(parsed.select);
+        out_.charColumns = std::move(parsed.charColumns);
+        out_.assignments = std::move(parsed.assignments);
         return std::move(out_);
     }
 
@@ -50,7 +65,9 @@ private:
                 relation->kind == RelationKind::kView && relation->storedAs.empty();
             FS_TRY_STATUS(isPlain ? addPlainView(*relation, depth) : addStored(*relation));
         }
-        return rewriteForCatalog(resolved.tokens, scope);
+        const bool isOfCatalog = readsOnlyCatalog(resolved);
+        if (isOfCatalog && depth == 0) out_.scope.dialect = sql::SqlDialect::kPostgres;
+        return rewriteForCatalog(resolved.tokens, isOfCatalog);
     }
 
     void addFunctions(const Tokens& query)

@@ -2,10 +2,12 @@
 // Turns a client's query into what the planner takes: names are resolved, and plain views and the
 // parts of pg_catalog that it uses are declared. Pure, except for the time of now().
 #include "engine/query/sql/compile_query.h"
+#include "engine/server/pgwire/catalog_types.h"
 #include "engine/server/pgwire/names.h"
 #include "engine/server/pgwire/settings.h"
 
 #include <map>
+#include <set>
 
 namespace foreshard::pg {
 
@@ -20,6 +22,8 @@ struct PreparedQuery {
     sql::planner::Syntax select = {};
     sql::QueryScope scope = {};
     std::map<std::string, TableOrigin> origins = {};  // by the names in the scope
+    std::set<std::string> charColumns = {};           // of the result, with the type "char"
+    std::vector<Assignment> assignments = {};
 };
 
 // Borrows all.
@@ -34,6 +38,7 @@ struct QueryContext {
 NameScope nameScopeOf(const Catalog& catalog, const Settings& settings);
 // Fails if the relation has no rows in the ViewStore.
 Result<const sql::Output*> storedViewOf(const Relation& relation, const QueryContext& context);
+// A query that reads only pg_catalog and information_schema has PostgreSQL's dialect.
 Result<PreparedQuery> prepareQuery(const Tokens& query, const QueryContext& context);
 
 }  // namespace foreshard::pg

@@ -150,6 +150,12 @@ Result<Selects::Planned> Selects::plan(const Tokens& statement)
     FS_TRY(compiled->query, sql::BatchQuery::compile(std::move(prepared.select), prepared.scope));
     for (const sql::BatchQuery::Source& source : compiled->query.sources())
         compiled->origins.push_back(prepared.origins[source.table.name]);
+    compiled->assignments = std::move(prepared.assignments);
+    compiled->columns = compiled->query.columns();
+    for (auto& [name, type] : compiled->columns)
+        if (type.isArray() ? prepared.scope.dialect != context_.store.dialect()
+                           : prepared.charColumns.contains(name))
+            type = asCatalogType(type);
     if (plans_.size() == kCachedPlansMax) plans_.clear();
     if (prepared.scope.declarations.empty() && text.size() <= kCachedQueryBytesMax)
         plans_[text] = compiled;
@@ -163,8 +169,8 @@ Status Selects::open(const Tokens& statement, Cursor& cursor, bool withRows)
     if (statement[0].is("explain")) return explain(statementOf(statement, 1), cursor);
     if (statement[0].is("subscribe")) return subscribe(statement, cursor, withRows);
     FS_TRY(const Planned planned, plan(statement));
-    const auto& [query, origins] = *planned.compiled;
-    if (!withRows) return cursor.setRows(query.columns(), {});
+    const auto& [query, origins, columns, assignments] = *planned.compiled;
+    if (!withRows) return cursor.setRows(columns, {});
     std::vector<sql::RowPages> tables;
     for (std::size_t i = 0; i < origins.size(); ++i) {
         const sql::WantedKeys& keys = planned.keys ? planned.keys : query.sources()[i].keys;
@@ -175,14 +181,52 @@ Status Selects::open(const Tokens& statement, Cursor& cursor, bool withRows)
         return cursor.reserve(bytes);
     };
     FS_TRY(sql::RowPages rows, query.run(std::move(tables), watch));
-    return cursor.setRows(query.columns(), std::move(rows));
+    for (const Assignment& assignment : assignments)
+        if (sizeOf(rows) > 0) FS_TRY_STATUS(assign(assignment));
+    return cursor.setRows(columns, std::move(rows));
+}
+
+Status Selects::assign(const Assignment& assignment) const
+{
+    if (!assignment.name || !context_.set)
+        return Error{Errc::kUnsupported, "set_config() cannot compute its arguments"}.withAdvice(
+            "pass constants or parameters");
+    std::vector<std::string> values = {assignment.value};
+    if (sameName(*assignment.name, "search_path")) values = searchPathOf(assignment.value, "$user");
+    if (values.empty()) values.emplace_back();
+    for (std::string& value : values)
+        value = inQuotes(value, '\'');
+    std::vector<Tokens> statements;
+    FS_TRY_STATUS(splitStatements((assignment.isLocal ? "SET LOCAL " : "SET ")
+                                      + inQuotes(*assignment.name, '"') + " = "
+                                      + sql::planner::listText(values),
+                                  statements));
+    return context_.set(statements.at(0));
+}
+
+Status Selects::lock(const Tokens& statement)
+{
+    FS_TRY_STATUS(refreshCatalog());
+    const std::size_t mode = findWord(statement, 0, {"in"});
+    if (!tokenAt(statement, mode + 1).is("access") || !tokenAt(statement, mode + 2).is("share"))
+        return sql::planner::refusedAt(statement[0].at, "this mode of LOCK",
+                                       "use IN ACCESS SHARE MODE");
+    const NameScope scope = nameScopeOf(*catalog_, context_.settings);
+    for (std::size_t i = statement[1].is("table") ? 1 : 0; i < mode;
+         i = findWord(statement, i + 1, {",", "in"})) {
+        const auto relation =
+            relationAt(statement, i + (statement[i + 1].is("only") ? 2 : 1), scope);
+        if (!relation.ok()) return relation.error();
+    }
+    return {};
 }
 
 Status Selects::explain(const Tokens& statement, Cursor& cursor)
 {
     FS_TRY(const Planned planned, plan(statement));
     TextRows lines;
-    const auto& [query, origins] = *planned.compiled;
+    const sql::BatchQuery& query = planned.compiled->query;
+    const std::vector<TableOrigin>& origins = planned.compiled->origins;
     for (std::size_t i = 0; i < origins.size(); ++i)
         if (!origins[i].name.empty())
             lines.push_back(

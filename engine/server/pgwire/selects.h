@@ -18,6 +18,7 @@ public:
         TableReader& tables;
         MayWait mayContinue;  // fails after a cancellation or the timeout
         std::size_t lagBytesMax = 0;
+        std::function<Status(const Tokens&)> set = {};  // runs a SET for set_config()
     };
 
     explicit Selects(Context context) : context_(std::move(context)) {}
@@ -27,11 +28,15 @@ public:
     Status inferParameters(const Tokens& query, Parameters& parameters);
     // Without `withRows`, the cursor gets only its columns.
     Status open(const Tokens& statement, Cursor& cursor, bool withRows);
+    // LOCK TABLE. Readers take no locks, so this only checks the names and the mode.
+    Status lock(const Tokens& statement);
 
 private:
     struct Compiled {
         sql::BatchQuery query = {};
         std::vector<TableOrigin> origins = {};  // of its sources
+        sql::Fields columns = {};               // as they are sent
+        std::vector<Assignment> assignments = {};
     };
     struct Planned {
         std::shared_ptr<const Compiled> compiled = {};
@@ -42,6 +47,7 @@ private:
     QueryContext queryContext() const;
     std::string settingsOfPlans() const;
     Result<Planned> plan(const Tokens& statement);
+    Status assign(const Assignment& assignment) const;
     Status explain(const Tokens& statement, Cursor& cursor);
     Status subscribe(const Tokens& statement, Cursor& cursor, bool withRows);
 

@@ -2,8 +2,8 @@
 
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
-#include "engine/server/pgwire/catalog.h"
-#include "engine/server/pgwire/values.h"
+#include "engine/server/pgwire/catalog_tables.h"
+#include "engine/server/pgwire/prepare_query.h"
 
 #include <sstream>
 
@@ -42,36 +42,7 @@ std::vector<sql::Output> declareSystemTables()
             "foreshard.findings",
             "TEXT code severity text advice TIMESTAMP since BIGINT stage line TEXT machine"),
         declareTable("foreshard.incidents",
-                     "BIGINT id TIMESTAMP began_at ended_at TEXT code severity text effect"),
-        declareTable("$schemas", "BIGINT oid TEXT name"),
-        declareTable("$relations", "BIGINT oid schema TEXT schema_name name kind"),
-        declareTable("$columns",
-                     "BIGINT relation TEXT schema_name table_name BIGINT number TEXT name "
-                     "BIGINT type bytes TEXT type_name sql_name BOOLEAN is_key"),
-        declareTable("$types", "BIGINT oid array_oid TEXT name BIGINT bytes element"),
-        declareTable("pg_settings", "TEXT name setting")};
-}
-
-TextRows describeRelations(const Catalog& catalog, sql::SqlDialect dialect, bool byColumn)
-{
-    TextRows rows;
-    for (const Relation& table : catalog.relations) {
-        if (table.schema == kCatalogSchema || table.schema == kInformationSchema) continue;
-        const std::string oid = to_string(table.oid);
-        const std::string& schema = catalog.schemaOf(table.schema)->name;
-        if (!byColumn)
-            rows.push_back({oid, to_string(table.schema), schema, table.name,
-                            std::string(1, static_cast<char>(table.kind))});
-        for (std::size_t i = 0; byColumn && i < table.columns.size(); ++i) {
-            const SentType type = wireTypeOf(table.columns[i].type, dialect);
-            rows.push_back({oid, schema, table.name, to_string(i + 1), table.columns[i].name,
-                            to_string(type.oid), to_string(type.bytes),
-                            std::string(type.isArray ? "_" : "") + type.element->name,
-                            type.isArray ? "ARRAY" : type.element->sqlName,
-                            std::ranges::count(table.primaryKey, i) > 0 ? "true" : "false"});
-        }
-    }
-    return rows;
+                     "BIGINT id TIMESTAMP began_at ended_at TEXT code severity text effect")};
 }
 
 void addStatusRows(const std::string& table, const std::string& partition,
@@ -138,27 +109,12 @@ Result<sql::RowPages> readSystemTable(const sql::Output& table, const Catalog& c
                                       ViewStore& store, const Settings& settings,
                                       const MayWait& mayWait)
 {
+    if (const CatalogTable* const declared = catalogTableNamed(table.name)) {
+        const NameScope names = nameScopeOf(catalog, settings);
+        return catalogRows(*declared, table.columns, {names, settings, store.dialect()});
+    }
     TextRows rows;
-    if (table.name == "pg_settings") {
-        for (const auto& [name, value] : settings.values())
-            rows.push_back({name, value});
-    } else if (table.name == "$types") {
-        for (const PgType& type : allTypes()) {
-            const std::string oid = to_string(type.oid);
-            rows.push_back({oid, to_string(type.arrayOid), type.name, to_string(type.bytes), "0"});
-            rows.push_back(
-                {to_string(type.arrayOid), "0", '_' + std::string(type.name), "-1", oid});
-        }
-    } else if (table.name == "$schemas") {
-        for (const Catalog* const part : {&catalog, &systemCatalog()})
-            for (const Schema& schema : part->schemas)
-                if (schema.oid != kInformationSchema)
-                    rows.push_back({to_string(schema.oid), schema.name});
-    } else if (table.name.starts_with('$')) {
-        for (const Catalog* const part : {&catalog, &systemCatalog()})
-            std::ranges::move(describeRelations(*part, store.dialect(), table.name == "$columns"),
-                              std::back_inserter(rows));
-    } else if (table.name.ends_with("findings") || table.name.ends_with("incidents")) {
+    if (table.name.ends_with("findings") || table.name.ends_with("incidents")) {
         FS_TRY(rows, diagnosisRows(table.name.ends_with("incidents"), store, mayWait));
     } else if (!table.name.empty()) {
         FS_TRY(const auto partitions, store.status(mayWait));

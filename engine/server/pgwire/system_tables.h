@@ -1,13 +1,12 @@
 #pragma once
-// The tables that the server fills itself: the engine's status, and the lists of relations, columns
-// and types from which catalog.sql derives PostgreSQL's catalog.
+// The tables that the server fills itself: the engine's status, and those of pg_catalog.
 #include "engine/server/pgwire/relations.h"
 #include "engine/server/pgwire/settings.h"
 #include "engine/server/views/view_store.h"
 
 namespace foreshard::pg {
 
-// By their flat names.
+// Those of the status, by their flat names.
 const std::vector<sql::Output>& systemTables();
 // No rows for an unknown table.
 Result<sql::RowPages> readSystemTable(const sql::Output& table, const Catalog& catalog,

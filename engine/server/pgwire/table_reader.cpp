@@ -12,7 +12,8 @@ Result<sql::RowPages> TableReader::read(const TableOrigin& table, const Catalog&
     if (!settings_.readsRepeatably() || (!table.isView && table.name == "pg_settings"))
         return table.isView ? store_.read(table.stored, keys, mayWait_)
                             : readSystemTable(table.stored, catalog, store_, settings_, mayWait_);
-    const std::pair name(table.isView, table.stored.name);
+    // A table of pg_catalog has a further column in a query that uses tableoid.
+    const std::pair name(table.isView ? 0 : table.stored.columns.size(), table.stored.name);
     if (!snapshots_.contains(name)) {
         auto held = std::make_unique<Held>(memory_);
         FS_TRY(held->rows, snapshotOf(table, catalog));

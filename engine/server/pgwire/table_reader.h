@@ -35,7 +35,7 @@ private:
     const Settings& settings_;
     QueryMemory& memory_;
     MayWait mayWait_;
-    std::map<std::pair<bool, std::string>, std::unique_ptr<Held>> snapshots_;
+    std::map<std::pair<std::size_t, std::string>, std::unique_ptr<Held>> snapshots_;
     bool hasRead_ = false;
 };
 

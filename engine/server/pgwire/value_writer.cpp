@@ -95,7 +95,7 @@ private:
 
 Status ValueWriter::writeText(Bytes& out, const sql::Column& column) const
 {
-    if (!column.type.isArray() || dialect_ != sql::SqlDialect::kPostgres) {
+    if (!column.type.isArray() || !wireTypeOf(column.type, dialect_).isArray) {
         appendTextValue(out, column, settings_.zone());
         return {};
     }

@@ -43,12 +43,15 @@ constexpr auto kPgTypes = std::to_array<PgType>({
     {1043, 1015, "varchar", "character varying"},
     {1042, 1014, "bpchar", "character"},
     {19, 1003, "name", "name"},
+    {18, 1002, "char", "\"char\"", 1},
 });
 
 constexpr std::int64_t kDayMicros = 86'400'000'000;
 constexpr std::int64_t kDaysTo2000 = 10'957;  // PostgreSQL's epoch
 constexpr std::int64_t kNegativeNumeric = 0x4000;
 constexpr std::int64_t kPaddedCharOid = 1042;
+// In DataType::digits, which only numbers use.
+constexpr std::uint8_t kCatalogTypeMark = 255;
 
 std::string zeroPadded(std::int64_t number, std::size_t width)
 {
@@ -226,10 +229,18 @@ sql::DataType dataTypeOfOid(std::int64_t oid)
 
 SentType wireTypeOf(sql::DataType type, sql::SqlDialect dialect)
 {
-    const bool isArray = type.isArray() && dialect == sql::SqlDialect::kPostgres;
-    const PgType& element = pgTypeOf(isArray ? sql::innermostOf(type) : type);
+    const bool isMarked = type.digits == kCatalogTypeMark && type.isString();
+    const bool isArray = type.isArray() && (isMarked || dialect == sql::SqlDialect::kPostgres);
+    const PgType& element =
+        isMarked && !isArray ? kPgTypes.back() : pgTypeOf(isArray ? sql::innermostOf(type) : type);
     return {isArray ? element.arrayOid : element.oid, isArray ? -1 : element.bytes, &element,
             isArray};
+}
+
+sql::DataType asCatalogType(sql::DataType type)
+{
+    if (type.isArray() || type.kind == TypeKind::kText) type.digits = kCatalogTypeMark;
+    return type;
 }
 
 void appendArrayElement(Bytes& out, BytesView text, bool alwaysQuotes)

@@ -32,6 +32,9 @@ struct SentType {
     bool isArray = false;
 };
 SentType wireTypeOf(sql::DataType type, sql::SqlDialect dialect);
+// For a column of a result from pg_catalog: an array is sent as one in both dialects, and a text as
+// "char". The planner must not get the marked type.
+sql::DataType asCatalogType(sql::DataType type);
 
 // Both write the column's first value. REQUIRES: it is not NULL.
 void appendTextValue(Bytes& out, const sql::Column& column, const TimeZone& zone);

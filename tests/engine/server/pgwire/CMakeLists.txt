@@ -1,1 +1,2 @@
 fs_add_test(tst_pg_names SOURCES tst_pg_names.cpp DEPENDS fs_server_pgwire)
+fs_add_test(tst_pg_catalog_rows SOURCES tst_pg_catalog_rows.cpp DEPENDS fs_server_pgwire)
