@@ -1,4 +1,6 @@
 """pg_catalog and information_schema answer as those of PostgreSQL do."""
+import contextlib
+import sqlite3
 import unittest
 
 from postgres import Postgres
@@ -124,6 +126,23 @@ class Catalog(ServingTest):
                       "WHERE attrelid = '{}.sales'::regclass AND attnum > 0 ORDER BY attnum"):
             self.assertEqual(self.oracle.sql(query.format("remote")),
                              self.oracle.sql(query.format("public")))
+
+
+class Freshness(ServingTest):
+    def test_a_view_tells_that_its_job_waits_for_a_sink(self):
+        self.append("orders.csv", "id", "1")
+        self.serve("""CREATE TABLE orders (id BIGINT) WITH (path = 'orders.csv');
+            CREATE TABLE copies (id BIGINT) WITH (uri = 'sqlite:copies.db');
+            INSERT INTO copies TABLE orders; CREATE MATERIALIZED VIEW sales AS TABLE orders""")
+        current = """SELECT view_name, state, lag_ms, waiting_records, problem FROM freshness
+            WHERE measured_at > now() - INTERVAL '1' MINUTE"""
+        self.await_rows("TABLE sales", [(1,)])
+        self.await_rows(current, [("sales", "running", 0, 0, "")])
+        with contextlib.closing(sqlite3.connect(self.folder / "copies.db", timeout=60)) as sink:
+            sink.execute("BEGIN EXCLUSIVE")
+            self.append("orders.csv", "2")
+            self.await_rows("SELECT problem <> '' FROM freshness", [(True,)])
+        self.await_rows(current, [("sales", "running", 0, 0, "")])
 
 
 if __name__ == "__main__":

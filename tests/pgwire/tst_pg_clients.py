@@ -31,8 +31,8 @@ class Clients(ServingTest):
     def test_psql_describes_views_and_status_tables(self):
         views = "public|sales|view|foreshard\npublic|spent|view|foreshard\n"
         tables = "".join(f"foreshard|{name}|table|foreshard\n"
-                         for name in ("checkpoints", "findings", "forecasts", "incidents",
-                                      "shards"))
+                         for name in ("checkpoints", "findings", "forecasts", "freshness",
+                                      "incidents", "shards"))
         for command, expected in {
                 r"\dv": views, r"\dt": tables, r"\d": tables + views, r"\di": "", r"\df": "",
                 r"\d spent": "customer|text|||\norders|bigint|||\ntotal|numeric|||\n",
@@ -153,8 +153,8 @@ class Clients(ServingTest):
         self.assertEqual(self.psql(f"""SELECT CASE WHEN {visible} THEN {name} ELSE {schema} || '.'
             || {name} END AS "table" FROM information_schema.tables WHERE {schema} NOT IN
             ('information_schema', 'pg_catalog') ORDER BY CASE WHEN {visible} THEN 0 ELSE 1 END, 1
-            """).split(), ["checkpoints", "findings", "forecasts", "incidents", "sales", "shards",
-                           "spent"])
+            """).split(), ["checkpoints", "findings", "forecasts", "freshness", "incidents",
+                           "sales", "shards", "spent"])
         self.assertEqual(self.psql(r"\set QUIET on", "SET search_path = public", f"""SELECT {name}
             FROM information_schema.tables WHERE {visible} ORDER BY 1"""), "sales\nspent\n")
         for table in "'spent'", "'public.spent'":

@@ -5,6 +5,7 @@
 #include "engine/server/pgwire/catalog_tables.h"
 #include "engine/server/pgwire/prepare_query.h"
 
+#include <algorithm>
 #include <sstream>
 
 namespace foreshard::pg {
@@ -41,6 +42,9 @@ std::vector<sql::Output> declareSystemTables()
         declareTable(
             "foreshard.findings",
             "TEXT code severity text advice TIMESTAMP since BIGINT stage line TEXT machine"),
+        declareTable("foreshard.freshness",
+                     "TEXT view_name state BIGINT lag_ms waiting_records TEXT problem "
+                     "TIMESTAMP measured_at"),
         declareTable("foreshard.incidents",
                      "BIGINT id TIMESTAMP began_at ended_at TEXT code severity text effect")};
 }
@@ -69,6 +73,34 @@ void addStatusRows(const std::string& table, const std::string& partition,
                         sql::isoTimestamp(one.wallMs, {sql::TypeKind::kTimestamp}),
                         nameOf(one.kind), nameOf(one.state), nameOf(one.reason), to_string(one.n),
                         to_string(one.offset), to_string(one.bytes), to_string(one.keys)});
+}
+
+// The views of a job advance together, and are as old as its slowest partition.
+TextRows freshnessRows(const Catalog& catalog, const std::vector<ClusterSnapshot>& partitions)
+{
+    if (partitions.empty()) return {};
+    EngineState state = partitions[0].state;
+    std::int64_t lagMs = 0;
+    std::uint64_t waiting = 0;
+    WallMillis measuredMs = partitions[0].wallMs;
+    std::string problem;
+    for (const ClusterSnapshot& one : partitions) {
+        state = state == EngineState::kFailed || one.state == EngineState::kFailed
+                    ? EngineState::kFailed
+                    : std::min(state, one.state);
+        lagMs = std::max(lagMs, one.flow.inputLagMs);
+        waiting += one.flow.unreadRecords + one.flow.unappliedRecords;
+        measuredMs = std::min(measuredMs, one.wallMs);
+        for (const std::string* const text :
+             {&one.failure, &one.source.problem, &one.source.sight.waitingFor, &one.sink.problem})
+            if (problem.empty()) problem = *text;
+    }
+    TextRows rows;
+    for (const Relation& view : catalog.relations)
+        if (view.kind == RelationKind::kView && !view.storedAs.empty())
+            rows.push_back({view.name, nameOf(state), to_string(lagMs), to_string(waiting), problem,
+                            sql::isoTimestamp(measuredMs, {sql::TypeKind::kTimestamp})});
+    return rows;
 }
 
 Result<TextRows> diagnosisRows(bool ofIncidents, ViewStore& store, const MayWait& mayWait)
@@ -118,6 +150,7 @@ Result<sql::RowPages> readSystemTable(const sql::Output& table, const Catalog& c
         FS_TRY(rows, diagnosisRows(table.name.ends_with("incidents"), store, mayWait));
     } else if (!table.name.empty()) {
         FS_TRY(const auto partitions, store.status(mayWait));
+        if (table.name.ends_with("freshness")) rows = freshnessRows(catalog, partitions);
         for (std::size_t i = 0; i < partitions.size(); ++i)
             addStatusRows(table.name, to_string(i), partitions[i], rows);
     }
