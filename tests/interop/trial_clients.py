@@ -119,5 +119,27 @@ class Clients(ProgramTest):
                 f"jdbc:postgresql://127.0.0.1:{self.oracle.port}/postgres?user=test"))
 
 
+class Keys(ProgramTest):
+    def test_sqlalchemy_and_jdbc_find_the_keys_of_created_tables(self):
+        self.addCleanup(self.call, "cluster", "down")
+        self.call("cluster", "up", "--machines", 1)
+        _, port, _, user, password = self.read("foreshard-cluster/pgpass").strip().split(":")
+        url = f"postgresql://{user}:{password}@127.0.0.1:{port}/postgres"
+        oracle = Postgres(type(self), "timezone=UTC")
+        for conninfo in url, oracle.conninfo:
+            oracle.sql(f"""CREATE TABLE sales ({COLUMNS}, PRIMARY KEY (ts, id));
+                INSERT INTO sales VALUES (1, 'ann', 20.5, '2026-03-01 10:00:05Z', '{{gift}}');
+                CREATE MATERIALIZED VIEW spent AS SELECT customer, total FROM sales""", conninfo)
+        for command, ours, theirs in (
+                ([python_with_clients(), CLIENTS / "read_views.py", "psycopg"], url,
+                 f"postgresql://test@127.0.0.1:{oracle.port}/postgres"),
+                (["java", *QUICK_START, "-cp", class_path("jdbc", "ListViews"), "ListViews"],
+                 f"jdbc:postgresql://127.0.0.1:{port}/postgres?user={user}&password={password}",
+                 f"jdbc:postgresql://127.0.0.1:{oracle.port}/postgres?user=test")):
+            expected = subprocess.check_output([*command, theirs], text=True)
+            self.assertIn("sales_pkey", expected)
+            self.assertEqual(subprocess.check_output([*command, ours], text=True), expected)
+
+
 if __name__ == "__main__":
     unittest.main()

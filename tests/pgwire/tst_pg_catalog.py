@@ -1,9 +1,11 @@
 """pg_catalog and information_schema answer as those of PostgreSQL do."""
 import contextlib
 import sqlite3
+import subprocess
 import unittest
 
-from postgres import Postgres
+from catalog_cluster import CatalogTest
+from postgres import BIN, Postgres
 from serving import PASSWORD, ServingTest
 
 COLUMNS = """id BIGINT, small SMALLINT, name VARCHAR(12), code CHAR(3), total DECIMAL(9, 2),
@@ -126,6 +128,33 @@ class Catalog(ServingTest):
                       "WHERE attrelid = '{}.sales'::regclass AND attnum > 0 ORDER BY attnum"):
             self.assertEqual(self.oracle.sql(query.format("remote")),
                              self.oracle.sql(query.format("public")))
+
+
+class CreatedObjects(CatalogTest):
+    OBJECTS = f"""CREATE SCHEMA mart;
+        CREATE TABLE orders ({COLUMNS}, PRIMARY KEY (day, id));
+        CREATE TABLE mart."Notes" (id int, note text);
+        CREATE VIEW mart.noted AS SELECT id, total, note FROM orders JOIN mart."Notes" USING (id);
+        CREATE MATERIALIZED VIEW mart.notes AS SELECT note, total FROM mart.noted;
+        CREATE VIEW early AS SELECT note FROM mart.notes"""
+
+    def test_pg_dump_restores_what_the_statements_create_in_postgresql(self):
+        def dump(conninfo):
+            lines = subprocess.check_output([BIN / "pg_dump", "-sO", conninfo], text=True)
+            return [line for line in lines.splitlines(True) if not line.startswith("\\")]
+
+        self.rows(self.OBJECTS)
+        ours = dump(f"host=127.0.0.1 port={self.port} user=operator password={self.password}")
+        oracle = Postgres(type(self))
+        oracle.sql(self.OBJECTS)
+        expected = dump(oracle.conninfo)
+        oracle.sql("DROP SCHEMA mart CASCADE; DROP TABLE orders")
+        oracle.script("".join(ours))
+        self.assertEqual(dump(oracle.conninfo), expected)
+
+    def test_a_function_may_have_the_name_of_one_in_pg_catalog(self):
+        self.rows("CREATE FUNCTION acldefault(n int) RETURNS int RETURN n + 1")
+        self.assertEqual(self.rows("SELECT acldefault(1)"), [(2,)])
 
 
 class Freshness(ServingTest):

@@ -4,6 +4,7 @@
 #include "engine/server/pgwire/system_tables.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 
 namespace foreshard {
@@ -132,7 +133,15 @@ Result<CatalogQuery> parseWithCatalog(Tokens query, std::vector<Tokens> views,
                sql::planner::parseStatement(std::move(view), scope.dialect));
         addUsedNames(scope.declarations.back(), used);
     }
-    CatalogTypes types(subject, allSignatures());
+    // A user's function hides the one of pg_catalog.
+    std::optional<Signatures> visible;
+    for (const Syntax& declaration : scope.declarations) {
+        const std::string name = sql::planner::calledName(declaration);
+        if (!allSignatures().contains(name)) continue;
+        if (!visible) visible = allSignatures();
+        visible->erase(name);
+    }
+    CatalogTypes types(subject, visible ? *visible : allSignatures());
     for (const CatalogTable& table : catalogTables())
         if (used.contains(table.name)) types.addColumnsOf(table);
     // The translation adds and removes calls.
@@ -143,7 +152,6 @@ Result<CatalogQuery> parseWithCatalog(Tokens query, std::vector<Tokens> views,
     }
     FS_TRY_STATUS(types.translateQuery(select));
     addUsedNames(select, used);
-    // A user's function hides the one of pg_catalog.
     for (const Syntax& declaration : scope.declarations)
         used.erase(sql::planner::calledName(declaration) + '(');
     FS_TRY_STATUS(declareUsed(used, subject, scope));
