@@ -93,9 +93,9 @@ Result<Scalar> luaCallOf(const std::string& name, const Fields& parameters, Data
     }
     call.arguments[1] = textLiteral("function(" + listText(names) + ") " + code + "\nend");
     if (const auto compiled = Evaluator::compile(call); !compiled.ok()) {
-        // The sandbox's advice is for operators, which have state.
-        std::string problem = compiled.error().message;
-        problem.erase(0, problem.find(": ") + 2);
+        // The message begins with the call's name without its $, and a colon. The sandbox's advice
+        // is for operators, which have state.
+        std::string problem = compiled.error().message.substr(call.text.size() + 1);
         if (const std::size_t advice = problem.find(", which would be lost");
             advice != std::string::npos)
             problem.replace(advice, std::string::npos, ", but a function has none: make it local");
