@@ -261,6 +261,7 @@ class Dashboards(ServingTest):
             "SELECT to_char(1, '9.9.9')": "to_char: the format has more than one point",
             "SELECT to_char(1, repeat('9', 1001))": "more than 1000 bytes",
             "SELECT to_number('1', '9V9')": "cannot be read",
+            "SELECT regexp_like('a', '[^b]', 'n')": "use the flag w",
             "SELECT to_number(1)": r"write to_number\(text, format\)"})
 
     def test_random_number_formats(self):
@@ -302,6 +303,7 @@ class Dashboards(ServingTest):
     def test_array_functions(self):
         self.compare_expressions(expressions("arrays"))
         self.assert_refused({"SELECT array_fill(NULL, ARRAY[1])": "a typed single value",
+                             "SELECT width_bucket('[]'::jsonb, ARRAY['1'::jsonb])": "not numbers",
                              "SELECT array_fill(1, ARRAY[1000, 1000])": "more than 1 MiB",
                              "SELECT array_fill(1, ARRAY[1, 1, 1, 1, 1, 1, 1])": "six dimensions",
                              "SELECT array_positions(ARRAY['a'::citext], 'A')": "cannot compare"})

@@ -1,6 +1,7 @@
 #include "engine/query/sql/bind_call.h"
 
 #include "engine/query/pipeline/scalar/array_calls.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/sql/bind_expression.h"
@@ -45,6 +46,17 @@ Result<Scalar> objectOfTextArrays(const std::string& name, Scalars arrays)
     return makeCast(std::move(object), {TypeKind::kJson, 0, TypeForm::kJsonb});
 }
 
+// As in (n || ' months')::interval.
+bool appendsMonths(const Scalar& text)
+{
+    if (!isCall(text, "||") && !isCall(text, "concat")) return false;
+    return std::ranges::any_of(text.arguments, [](const Scalar& part) {
+        const std::string words = isLiteral(part) ? lowerCase(part.text) : "";
+        return words.find("mon") != std::string::npos || words.find("year") != std::string::npos
+               || appendsMonths(part);
+    });
+}
+
 Result<Scalar> callInDialect(const Catalog& catalog, const std::string& name, Scalars arguments)
 {
     if ((name == "row_to_json" || name == "array_to_json") && arguments.size() == 1)
@@ -77,7 +89,9 @@ Result<Scalar> bindCall(const Catalog& catalog, TextPosition at, const std::stri
 
 Result<Scalar> bindConversion(const Catalog& catalog, Scalar value, const Syntax& typeName)
 {
-    FS_TRY(const DataType type, bindType(typeName));
+    FS_TRY(DataType type, bindType(typeName));
+    if (catalog.isPostgres() && type.kind == TypeKind::kInterval && appendsMonths(value))
+        type = foreignType(ForeignKind::kCalendarInterval);
     if (catalog.isPostgres())
         return located(typeName.at, postgresCast(std::move(value), type, catalog.timeZone, true));
     if (castsElements(value.type, type)) {

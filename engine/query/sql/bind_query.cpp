@@ -338,7 +338,7 @@ Result<Relation> bindCorrelated(const Relation& outer, Catalog& catalog,
 
 Status bindWith(const Syntax& with, Catalog& catalog)
 {
-    if (with.has("recursive") && catalog.recursions == nullptr)
+    if (with.has("recursive") && !catalog.isOfClient())
         return refusedAt(with.at, "WITH RECURSIVE",
                          "write one join for each level of a job, or run it as a client's query");
     std::set<std::string> names;

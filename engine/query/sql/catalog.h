@@ -33,6 +33,8 @@ struct Catalog {
     std::vector<Recursion>* recursions = nullptr;  // null in a job, which has none
 
     bool isPostgres() const { return dialect == SqlDialect::kPostgres; }
+    // A client's query runs once, and fails if a value cannot be computed.
+    bool isOfClient() const { return recursions != nullptr; }
     // See CompileOptions::warn.
     void warn(TextPosition at, const std::string& problem, const std::string& advice) const;
     Result<CatalogEntry*> find(const std::string& name, TextPosition at);

@@ -62,7 +62,6 @@ std::optional<Formula> textCall(const Catalog& catalog, const std::string& name,
     if (name == "num_nulls" || name == "num_nonnulls")
         return asInt(catalog, countOfNulls(arguments, name == "num_nonnulls"));
     if (arguments.size() == 2) {
-        if (name == "^@") return makeCall("starts_with", arguments);
         if (name == "to_char" && first.type.isNumber()) return formattedNumber(first, arguments[1]);
         if (name == "to_number" && first.type.kind == TypeKind::kText)
             return formulaAs(makeCall("$to_number", arguments), preciseType(TypeKind::kNumeric));
@@ -74,6 +73,8 @@ std::optional<Formula> textCall(const Catalog& catalog, const std::string& name,
         return name == "quote_literal" ? quoted
                                        : formula("coalesce", {quoted, textLiteral("NULL")});
     }
+    if (name == "to_hex" && first.type.kind == TypeKind::kBigint && first.type.modifier != 0)
+        return formula(name, {formula("&", {first, wholeNumber(UINT32_MAX)})});
     if (name == "bit_length")
         return asInt(catalog, formula("*", {formula("octet_length", {first}), wholeNumber(8)}));
     if (name == "pg_size_pretty" && first.type.isExact())
@@ -133,6 +134,29 @@ Formula filledWithValue(const Scalar& value, const Scalar& lengths)
     return array;
 }
 
+// The number of ascending bounds that the value has reached.
+Formula bucketAmongBounds(const Catalog& catalog, const Scalar& value, const Scalar& given)
+{
+    FS_TRY(const Scalar bounds,
+           given.type.isArray() ? given
+                                : makeCast(given, literalArrayType(given, arrayOf(value.type))));
+    if (!bounds.type.isTypedArray())
+        return wrongArguments("width_bucket", "(x, ARRAY[bound, ...])");
+    FS_TRY(const Scalars arrays, asArraysOfOneType(catalog, "width_bucket", {bounds, value}));
+    return asInt(catalog, onlyIf(isPresent(value), makeCall("$width_bucket", arrays)));
+}
+
+// PostgreSQL converts the names to text.
+Formula objectWithTextNames(const Catalog& catalog, const std::string& name, Scalars arguments)
+{
+    for (std::size_t i = 0; i < arguments.size(); i += 2) {
+        if (arguments[i].type.kind == TypeKind::kText) continue;
+        FS_TRY(arguments[i], jsonOperand(arguments[i], catalog.timeZone));
+        FS_TRY(arguments[i], castInDialect(catalog, arguments[i], {TypeKind::kText}));
+    }
+    return postgresCall(name, std::move(arguments), catalog.timeZone);
+}
+
 // The last argument says what to do with a NULL value.
 Formula laxJsonbSet(Scalars arguments)
 {
@@ -170,14 +194,30 @@ std::optional<Formula> containerCall(const Catalog& catalog, const std::string& 
         const Result<Scalars> arrays = asArraysOfOneType(catalog, name, arguments);
         return arrays.ok() ? makeCall("$array_replace", *arrays) : arrays.error();
     }
+    if (catalog.isPostgres() && isListedIn(" json_build_object jsonb_build_object ", name))
+        return objectWithTextNames(catalog, name, arguments);
     if (name == "jsonb_set_lax") return laxJsonbSet(arguments);
     if (count != 2) return std::nullopt;
     if (name == "array_fill") return filledWithValue(arguments[0], arguments[1]);
-    if (name == "#-") return makeCall("jsonb_delete_path", arguments);
+    if (name == "width_bucket") return bucketAmongBounds(catalog, arguments[0], arguments[1]);
     if ((name == "#>" || name == "#>>") && arguments[1].type.isArray())
         return makeCall(name == "#>" ? "$json_extract" : "$json_extract_text", arguments);
     return std::nullopt;
 }
+
+// Other names of functions and operators. Drivers that take ? for a parameter need some of them.
+constexpr auto kFunctionAliases = std::to_array<std::pair<std::string_view, const char*>>({
+    {"#-", "jsonb_delete_path"},
+    {"@", "abs"},
+    {"^@", "starts_with"},
+    {"jsonb_contained", "<@"},
+    {"jsonb_contains", "@>"},
+    {"jsonb_exists", "?"},
+    {"jsonb_exists_all", "?&"},
+    {"jsonb_exists_any", "?|"},
+    {"|/", "sqrt"},
+    {"||/", "cbrt"},
+});
 
 struct ComposedFunction {
     const char* name;
@@ -210,12 +250,18 @@ std::vector<std::string> composedFunctionNames()
 {
     std::vector<std::string> names(kComposedFunctions.size());
     std::ranges::transform(kComposedFunctions, names.begin(), &ComposedFunction::name);
+    for (const auto& alias : kFunctionAliases)
+        if (alias.first.starts_with('j')) names.emplace_back(alias.first);
     return names;
 }
 
 std::optional<Formula> composedCall(const Catalog& catalog, const std::string& name,
                                     const Scalars& arguments)
 {
+    for (const auto& [alias, known] : kFunctionAliases)
+        if (name == alias)
+            return catalog.isPostgres() ? postgresCall(known, arguments, catalog.timeZone)
+                                        : makeCall(known, arguments);
     for (const auto rules : {textCall, containerCall, composedTimeCall})
         if (auto call = arguments.empty() ? std::nullopt : rules(catalog, name, arguments))
             return call;

@@ -3,6 +3,7 @@
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/result_types.h"
 #include "engine/query/pipeline/scalar/time_fields.h"
+#include "engine/query/pipeline/scalar/time_format.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/sql/composed_functions.h"
 #include "engine/query/sql/job_zone.h"
@@ -62,6 +63,22 @@ public:
                 : formula("$interval_days", {length, literalOf(TypeKind::kBoolean, 1)});
         const Formula whole = formula("/", {allDays, wholeNumber(kDaysOfMonth)});
         return withMonths(formula("-", {length, multipleOf(whole, kDaysOfMonth * kDayMs)}), whole);
+    }
+
+    // One of year, month, quarter, decade, century and millennium.
+    Formula calendarField(TimeField field) const
+    {
+        using enum TimeField;
+        const Formula all = onlyIf(isPresent(span_), months());
+        const Formula ofYear = formula("%", {all, wholeNumber(12)});
+        if (field == kMonth) return ofYear;
+        if (field == kQuarter)
+            return formula("+", {formula("/", {ofYear, wholeNumber(3)}), wholeNumber(1)});
+        const std::int64_t years = field == kYear      ? 1
+                                   : field == kDecade  ? 10
+                                   : field == kCentury ? 100
+                                                       : 1000;
+        return formula("/", {all, wholeNumber(12 * years)});
     }
 
     Formula truncated(const Scalar& field) const
@@ -207,17 +224,46 @@ Formula periodsOverlap(const Catalog& catalog, const Scalars& bounds)
                  startsWithin(1), formula("and", {unlessOpen(0, true), unlessOpen(1, true)})});
 }
 
-Formula offsetField(const Catalog& catalog, const std::string& name, const Scalars& pair)
+Formula offsetField(const Catalog& catalog, const std::string& field, const Scalar& instant)
 {
-    const Formula local = castInDialect(catalog, pair[1], kLocalMicros);
-    const Formula ms = formula("-", {formula("epoch_ms", {local}), formula("epoch_ms", {pair[1]})});
-    const std::string field = lowerCase(pair[0].text);
-    Formula count = formula("/", {ms, wholeNumber(field == "timezone"        ? 1000
-                                                  : field == "timezone_hour" ? 3'600'000
-                                                                             : 60'000)});
-    if (field == "timezone_minute") count = formula("%", {count, wholeNumber(60)});
-    if (!catalog.isPostgres()) return count;
-    return formulaAs(count, name == "extract" ? decimalType(9, 0) : DataType{TypeKind::kDouble});
+    const Formula local = castInDialect(catalog, instant, kLocalMicros);
+    const Formula ms = formula("-", {formula("epoch_ms", {local}), formula("epoch_ms", {instant})});
+    if (field == "timezone") return formula("/", {ms, wholeNumber(1000)});
+    const Formula minutes = formula("/", {ms, wholeNumber(60'000)});
+    return formula(field == "timezone_hour" ? "/" : "%", {minutes, wholeNumber(60)});
+}
+
+// Nothing: extract() has a kernel for the field, or refuses it.
+std::optional<Formula> composedField(const Catalog& catalog, const std::string& name,
+                                     const Scalar& value)
+{
+    using enum TimeField;
+    if (isInstant(value.type) && isListedIn(" timezone timezone_hour timezone_minute ", name))
+        return offsetField(catalog, name, value);
+    if (value.type.kind == TypeKind::kDate && name == "julian")
+        return formulaAs(formula("to_char", {value, textLiteral("J")}), {TypeKind::kBigint});
+    for (const TimeField field : {kYear, kMonth, kQuarter, kDecade, kCentury, kMillennium})
+        if (isAnyInterval(value) && timeFieldNamed(name) == field)
+            return IntervalFields(catalog, value).calendarField(field);
+    return std::nullopt;
+}
+
+// Nothing: the format needs no rule of the dialect postgresql.
+std::optional<Formula> postgresFormatCall(const Catalog& catalog, const std::string& name,
+                                          const Scalar& value, const Scalar& format)
+{
+    if (!isConstantOf(format, TypeKind::kText)) return std::nullopt;
+    if (name == "to_char" && lowerCase(format.text).find("tz") != std::string::npos
+        && (value.type.kind == TypeKind::kTimestamp || value.type.kind == TypeKind::kDate)) {
+        const bool isLocal = value.type.form == TypeForm::kLocal;
+        return formula(
+            "$to_char",
+            {isLocal ? value : castInDialect(catalog, value, preciseType(TypeKind::kTimestamp)),
+             format, textLiteral(isLocal ? "" : catalog.timeZone)});
+    }
+    if (name != "to_date" && name != "to_timestamp") return std::nullopt;
+    return formulaInDialect(catalog, name,
+                            {value, textLiteral(Bytes(TimeFormat::kLenientPrefix) + format.text)});
 }
 
 }  // namespace
@@ -244,10 +290,14 @@ std::optional<Formula> composedTimeCall(const Catalog& catalog, const std::strin
         return IntervalFields(catalog, first).text(second);
     if (name == "date_trunc" && isAnyInterval(second))
         return IntervalFields(catalog, second).truncated(first);
-    if ((name == "extract" || name == "date_part") && isLiteral(first) && isInstant(second.type)
-        && isListedIn(" timezone timezone_hour timezone_minute ", lowerCase(first.text)))
-        return offsetField(catalog, name, arguments);
-    return std::nullopt;
+    if (name == "+" && first.type.kind == TypeKind::kBigint && second.type.kind == TypeKind::kDate)
+        return makeCall(name, {second, first});
+    if ((name != "extract" && name != "date_part") || !isLiteral(first))
+        return catalog.isPostgres() ? postgresFormatCall(catalog, name, first, second)
+                                    : std::nullopt;
+    std::optional<Formula> field = composedField(catalog, lowerCase(first.text), second);
+    if (!field || !catalog.isPostgres()) return field;
+    return formulaAs(*field, name == "extract" ? decimalType(9, 0) : DataType{TypeKind::kDouble});
 }
 
 }  // namespace foreshard::sql::planner

@@ -46,6 +46,12 @@ public:
         if (isWithinGroup && name_.starts_with("percentile_") && call_.arguments.size() == 1
             && call_.arguments[0].type.isArray() && isLiteral(call_.arguments[0]))
             return percentiles();
+        if (isWithinGroup && name_ == "percentile_cont" && call_.order.size() == 1
+            && call_.order[0].value.type.kind == TypeKind::kInterval)
+            return percentileOfIntervals();
+        if (catalog_.isPostgres() && name_ == "string_agg" && call_.arguments.size() == 2
+            && call_.arguments[0].type.kind == TypeKind::kBytes)
+            return joinedBytes();
         if (name_ == "mode")
             return isWithinGroup ? mode() : usage("() WITHIN GROUP (ORDER BY value)");
         if (!isDerivedAggregate(name_) || isWithinGroup) return record_(call_, isWithinGroup);
@@ -87,6 +93,25 @@ private:
                          value.type);
     }
 
+    Formula percentileOfIntervals()
+    {
+        Scalar& key = call_.order[0].value;
+        FS_TRY(key, formula("epoch", {key}));
+        return formula("*", {record_(call_, true), literalOf(TypeKind::kInterval, 1000)});
+    }
+
+    Formula joinedBytes()
+    {
+        const Scalar hex = textLiteral("hex");
+        const Scalar bytes = call_.arguments[0];
+        for (Scalar& one : call_.arguments) {
+            FS_TRY(one, formula("encode", {one, hex}));
+        }
+        for (BoundOrder& key : call_.order)
+            if (key.value == bytes) key.value = call_.arguments[0];
+        return formula("decode", {record_(call_, false), hex});
+    }
+
     Formula bits()
     {
         if (call_.arguments.size() != 1 || call_.arguments[0].type.kind != TypeKind::kBigint)
@@ -126,7 +151,7 @@ private:
              elementColumn(fractions.text, fractions.type, context).cells) {
             BoundCall one = call_;
             one.arguments = {literalOf(TypeKind::kDouble, cell)};
-            FS_TRY(values.emplace_back(), record_(std::move(one), true));
+            FS_TRY(values.emplace_back(), AggregateFormulas(catalog_, one, record_).derive(true));
         }
         if (values.empty()) return usage("(ARRAY[fraction, ...]) with at least one fraction");
         return onlyIf(isPresent(values[0]), makeArray(values, values[0].type));

@@ -78,6 +78,9 @@ Result<Scalar> fieldOfInterval(const std::string& name, const Scalars& pair,
         FS_TRY(const Scalar days, call(name, {textLiteral("day"), parts.rest}));
         return makeCast(field[0] == 'y' ? years : months, days.type);
     }
+    if (field.starts_with("quarter") || field.starts_with("dec") || field.starts_with("cent")
+        || field.starts_with("millenn"))
+        return call(name, pair);
     if (field != "epoch") return call(name, {pair[0], parts.rest});
     // PostgreSQL counts 365.25 days for a year, and 30 for each further month.
     for (const auto& [count, ms] : {std::pair{years, 1461 * kDayMs / 4}, {months, 30 * kDayMs}}) {

@@ -212,7 +212,7 @@ Result<Scalar> postgresCall(const std::string& name, Scalars arguments, const st
     if (isInteger && (returnsInt(name) || (name == "-" && first == TypeKind::kDate)))
         type.modifier = kIntBits;
     else if (shared != 0 && (isInteger || type.kind == TypeKind::kDouble)
-             && isListedIn(" + - * / << negate abs nullif ", name))
+             && isListedIn(" + - * / << negate abs nullif lcm ~ ", name))
         return withModifier(std::move(call), shared);
     else if (choosesArgument(name) || (isInteger && isListedIn(" % mod gcd & | # >> ", name)))
         type.modifier = shared;

@@ -16,6 +16,13 @@ Result<Scalar> postgresTimeText(Scalar time, const std::string& zone, bool isFor
                                       literalOf(TypeKind::kBoolean, isForJson ? 1 : 0)});
 }
 
+// Of the text of a CALENDAR_INTERVAL.
+Result<Scalar> withoutTrailingZeros(const Scalar& span)
+{
+    return makeCall("regexp_replace",
+                    {span, textLiteral(R"((\.\d*[1-9])0+$)"), textLiteral("\\1")});
+}
+
 Result<Scalar> postgresText(Scalar value, const std::string& zone)
 {
     const DataType type = value.type;
@@ -46,9 +53,7 @@ Result<Scalar> timeOfText(const Scalar& text, DataType type, const std::string& 
 Result<Scalar> castOperand(Scalar value, DataType type, const std::string& zone)
 {
     const DataType from = value.type;
-    if (hasMonths(from) && type == DataType{TypeKind::kText})
-        return makeCall("regexp_replace",
-                        {std::move(value), textLiteral("(\\.\\d*[1-9])0+$"), textLiteral("\\1")});
+    if (hasMonths(from) && type == DataType{TypeKind::kText}) return withoutTrailingZeros(value);
     if (type.kind == TypeKind::kText) return postgresText(std::move(value), zone);
     if (from.kind == TypeKind::kText
         && (type.kind == TypeKind::kTimestamp || type.kind == TypeKind::kDate))
@@ -136,7 +141,7 @@ Result<Scalar> paddedChar(Scalar value)
 Result<Scalar> jsonOperand(Scalar value, const std::string& zone)
 {
     if (value.type.isTemporal()) return postgresTimeText(std::move(value), zone, true);
-    return paddedChar(std::move(value));
+    return hasMonths(value.type) ? withoutTrailingZeros(value) : paddedChar(std::move(value));
 }
 
 Result<Scalar> postgresSortKey(Scalar value)

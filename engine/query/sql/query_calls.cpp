@@ -18,6 +18,23 @@ namespace {
 
 bool ignoresFrame(const std::string& function) { return reductionOf(function) >= Reduction::kLag; }
 
+// A value that the filter excludes must not be computed, since that could fail.
+Status guardByFilter(BoundCall& call)
+{
+    const auto guard = [&call](Scalar& value) -> Status {
+        if (value.kind != Scalar::Kind::kCall) return {};
+        FS_TRY(Scalar guarded, located(call.at, onlyIf(*call.filter, value)));
+        guarded.type = value.type;
+        value = std::move(guarded);
+        return {};
+    };
+    for (Scalar& argument : call.arguments)
+        FS_TRY_STATUS(guard(argument));
+    for (BoundOrder& key : call.order)
+        FS_TRY_STATUS(guard(key.value));
+    return {};
+}
+
 }  // namespace
 
 ExpressionBinder QueryCalls::binder(bool allowsOver)
@@ -101,6 +118,7 @@ Status QueryCalls::bindArguments(const Syntax& node, BoundCall& call)
         if (ignoresFrame(call.function) || call.function == "lead")
             return refusedAt(node.at, "FILTER on " + call.function + "()", "use WHERE");
         FS_TRY(call.filter, inner.bindCondition(node["agg_filter"]));
+        if (catalog_.isOfClient()) FS_TRY_STATUS(guardByFilter(call));
     }
     const ColumnSet used = columnsOf(call.expressions());
     FS_TRY(rows_.node, joinSubqueries(rows_.node, subqueries, catalog_));

@@ -92,6 +92,26 @@ BytesView withoutLastElements(KernelCall& c)
     return c.ofScratch();
 }
 
+// The bounds are sorted.
+std::int64_t boundsUpToValue(KernelCall& c)
+{
+    const Column bounds = elementColumn(c.text(0), c.in[0].type, c.context);
+    const Column value = elementColumn(c.text(1), c.in[1].type, c.context);
+    if (bounds.type.hasOwnOrder() || bounds.type.kind == TypeKind::kJson
+        || value.type != bounds.type || value.cells.size() + value.texts.size() != 1)
+        return c.fail("the bounds are not numbers, times or texts");
+    std::int64_t count = 0;
+    for (std::size_t i = 0; i < bounds.cells.size() + bounds.texts.size(); ++i) {
+        if (bounds.isNullAt(i)) return c.fail("a bound is NULL");
+        const bool isReached = bounds.type.isText() ? bounds.texts[i] <= value.texts[0]
+                               : bounds.type.kind == TypeKind::kDouble
+                                   ? doubleOfCell(bounds.cells[i]) <= doubleOfCell(value.cells[0])
+                                   : bounds.cells[i] <= value.cells[0];
+        count += isReached ? 1 : 0;
+    }
+    return count;
+}
+
 // The third argument stands for NULL elements, unless it is NULL itself.
 BytesView joinedWithNullText(KernelCall& c)
 {
@@ -162,6 +182,7 @@ void addArrayEdits(FunctionTable& table)
     table.add("$array_fill(JSON, JSON) JSON", filledArray);
     table.add("$array_positions(JSON, JSON, BIGINT) JSON", positionsOfElement);
     table.add("$array_replace(JSON, JSON, JSON) ANY", replacedElements);
+    table.add("$width_bucket(JSON, JSON) BIGINT", boundsUpToValue);
     table.add("trim_array(JSON, BIGINT) ANY", withoutLastElements);
     table.add("array_to_string array_join(JSON, TEXT, TEXT) TEXT", [](KernelCall& c) {
         for (c.row = 0; c.row < c.rows; ++c.row)

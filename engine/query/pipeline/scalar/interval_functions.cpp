@@ -1,5 +1,6 @@
-// The parts of which the planner composes age() and the functions of intervals.
+// The parts of which the planner composes age(), to_char() and the functions of intervals.
 #include "engine/common/model/event_time.h"
+#include "engine/common/model/time_zone.h"
 #include "engine/query/pipeline/scalar/function_table.h"
 #include "engine/query/pipeline/scalar/time_format.h"
 
@@ -58,6 +59,23 @@ Result<Kernel> prepareIntervalText(const Scalar& call)
     });
 }
 
+// The time, the format and the zone. A local time has no zone's name.
+Result<Kernel> prepareTextWithZoneName(const Scalar& call)
+{
+    FS_TRY(const TimeFormat format, TimeFormat::ofPostgres(call.arguments[1].text));
+    FS_TRY(const TimeZone zone, TimeZone::named(call.arguments[2].text));
+    return Kernel([format, zone](KernelCall& c) {
+        c.forEachRow([&] {
+            const std::int64_t ms = c.millis(0);
+            const cctz::time_point<cctz::seconds> time(cctz::seconds(floorTo(ms, 1000) / 1000));
+            format.append(
+                c.scratch, ms, c.micros(0), zone.localOf(ms) - ms,
+                c.in[0].type.form == TypeForm::kLocal ? "" : zone.rules().lookup(time).abbr);
+            return c.ofScratch();
+        });
+    });
+}
+
 }  // namespace
 
 void addIntervalFunctions(FunctionTable& table)
@@ -74,6 +92,7 @@ void addIntervalFunctions(FunctionTable& table)
         return c.cell(0) - c.cell(0) % std::max<std::int64_t>(1, c.cell(1));
     });
     table.add("$to_char(INTERVAL, TEXT!, BIGINT, BIGINT) TEXT", prepareIntervalText);
+    table.add("$to_char(TIMESTAMP, TEXT!, TEXT!) TEXT", prepareTextWithZoneName);
 }
 
 }  // namespace foreshard::sql

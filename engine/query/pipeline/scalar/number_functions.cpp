@@ -120,6 +120,11 @@ void addIntegerFunctions(FunctionTable& table)
     table.add("*(DECIMAL, BIGINT) DECIMAL", multiplyDigits);
     table.add("gcd(BIGINT, BIGINT) BIGINT",
               [](KernelCall& c) { return std::gcd(c.cell(0), c.cell(1)); });
+    table.add("lcm(BIGINT, BIGINT) BIGINT", [](KernelCall& c) {
+        const std::int64_t divisor = std::max<std::int64_t>(1, std::gcd(c.cell(0), c.cell(1)));
+        return exact::narrow(c, exact::Wide{std::abs(c.cell(0) / divisor)} * std::abs(c.cell(1)));
+    });
+    table.add("~(BIGINT) ANY", [](KernelCall& c) { return exact::narrow(c, ~c.cell(0)); });
     table.add("&(BIGINT, BIGINT) BIGINT",
               [](KernelCall& c) { return exact::narrow(c, c.cell(0) & c.cell(1)); });
     table.add("|(BIGINT, BIGINT) BIGINT", [](KernelCall& c) { return c.cell(0) | c.cell(1); });
@@ -180,6 +185,11 @@ void addElementaryFunctions(FunctionTable& table)
     table.add("sinh(DOUBLE) DOUBLE", mapDouble<std::sinh>);
     table.add("cosh(DOUBLE) DOUBLE", mapDouble<std::cosh>);
     table.add("tanh(DOUBLE) DOUBLE", mapDouble<std::tanh>);
+    table.add("asinh(DOUBLE) DOUBLE", mapDouble<std::asinh>);
+    table.add("acosh(DOUBLE) DOUBLE", mapDouble<std::acosh>);
+    table.add("atanh(DOUBLE) DOUBLE", mapDouble<std::atanh>);
+    table.add("cot(DOUBLE) DOUBLE",
+              [](KernelCall& c) { return c.ofDouble(1 / std::tan(c.number(0))); });
     table.add("atan2(DOUBLE, DOUBLE) DOUBLE",
               [](KernelCall& c) { return c.ofDouble(std::atan2(c.number(0), c.number(1))); });
     table.add("degrees(DOUBLE) DOUBLE",

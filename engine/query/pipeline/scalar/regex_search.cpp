@@ -193,10 +193,19 @@ Result<Kernel> prepareReplaceFrom(const Scalar& call)
 
 Result<Regex> compileRegex(std::string pattern, BytesView flags, bool onlyTests)
 {
-    if (flags.find_first_not_of("gic") != BytesView::npos)
-        return Error{Errc::kInvalid, "unknown flag in '" + printable(flags) + "': use g, i or c"};
+    if (flags.find_first_not_of("gicsnmpwq") != BytesView::npos)
+        return Error{Errc::kInvalid,
+                     "unknown flag in '" + printable(flags) + "': use g, i, c, s, n, m, p, w or q"};
+    const std::size_t lastMode = flags.find_last_of("snmpw");
+    const char mode = lastMode == BytesView::npos ? 's' : flags[lastMode];
     RE2::Options options(RE2::Quiet);
-    options.set_dot_nl(true);
+    options.set_dot_nl(mode == 's' || mode == 'w');
+    if (flags.find('q') != BytesView::npos)
+        pattern = RE2::QuoteMeta(
+            pattern.substr(pattern.starts_with(kPosixRegexPrefix) ? kPosixRegexPrefix.size() : 0));
+    if (!options.dot_nl() && pattern.find("[^") != std::string::npos)
+        return Error{Errc::kInvalid, "the flags n, m and p do not apply to [^...]"}.withAdvice(
+            "use the flag w, and add \\n to the brackets");
     options.set_case_sensitive(flags.find('i') == BytesView::npos);
     if (pattern.starts_with(kPosixRegexPrefix)) {
         PosixRegex posix = translatePosixRegex(BytesView(pattern).substr(kPosixRegexPrefix.size()));
@@ -206,6 +215,7 @@ Result<Regex> compileRegex(std::string pattern, BytesView flags, bool onlyTests)
         options.set_longest_match(posix.match == PosixRegex::Match::kLongest);
         pattern = std::move(posix.pattern);
     }
+    if (mode != 's' && mode != 'p') pattern.insert(0, "(?m)");
     Regex regex = std::make_shared<const RE2>(pattern, options);
     if (regex->ok()) return regex;
     return Error{Errc::kInvalid,

@@ -171,12 +171,14 @@ std::optional<std::int64_t> intervalField(TimeFormat::Interval interval, TimeFie
 // Reads the parts of a written time from left to right.
 class TimeReader {
 public:
-    explicit TimeReader(BytesView text) : rest_(text) {}
+    TimeReader(BytesView text, bool isLenient) : rest_(text), isLenient_(isLenient) {}
 
     // `adjoins`: another number follows at once, so the width decides where this one ends.
     bool read(const FormatPart& part, bool adjoins)
     {
         skipSpaces();
+        // PostgreSQL would supply the year 1 BC, so the text must reach its year.
+        if (isLenient_ && rest_.empty() && hasYear()) return true;
         switch (part.style) {
             case PartStyle::kLiteral:
                 return std::ranges::all_of(part.text, [this](char c) { return readCharacter(c); });
@@ -185,9 +187,10 @@ public:
             case PartStyle::kName:
             case PartStyle::kShortName:
                 return readName(part);
+            case PartStyle::kOrdinalSuffix:
+                return accept("st") || accept("nd") || accept("rd") || accept("th");
             case PartStyle::kLastDigits:
             case PartStyle::kRoman:
-            case PartStyle::kOrdinalSuffix:
                 return false;
             case PartStyle::kOffset:
                 break;
@@ -199,19 +202,15 @@ public:
     {
         using enum TimeField;
         skipSpaces();
-        const std::int64_t shortYear = at(kShortYear).value_or(70);
-        const std::int64_t year = at(kYear).value_or(shortYear + (shortYear < 70 ? 2000 : 1900));
-        const auto midnight = midnightOf({year, at(kMonth).value_or(1), at(kDay).value_or(1)});
+        const std::optional<std::int64_t> midnight = at(kIsoYear) ? isoMidnight() : civilMidnight();
         const std::int64_t hour12 = at(kHour12).value_or(0);
         const std::int64_t hour = at(kHour).value_or(hour12 % 12 + 12 * at(kHalfDay).value_or(0));
         const std::int64_t minute = at(kMinute).value_or(0);
         const std::int64_t second = at(kSecond).value_or(0);
-        if (!rest_.empty() || !midnight || shortYear > 99 || hour12 > 12 || hour > 23 || minute > 59
+        if ((!rest_.empty() && !isLenient_) || !midnight || hour12 > 12 || hour > 23 || minute > 59
             || second > 59)
             return std::nullopt;
-        const std::int64_t day = *midnight + (at(kDayOfYear).value_or(1) - 1) * kDayMs;
-        if (!isEventTime(day) || civilDateOf(day).year != year) return std::nullopt;
-        return day * 1000 + ((hour * 60 + minute - offsetMinutes_) * 60 + second) * 1'000'000
+        return *midnight * 1000 + ((hour * 60 + minute - offsetMinutes_) * 60 + second) * 1'000'000
                + at(kFraction).value_or(0);
     }
 
@@ -219,6 +218,34 @@ private:
     std::optional<std::int64_t>& at(TimeField field)
     {
         return values_[static_cast<std::size_t>(field)];
+    }
+
+    bool hasYear()
+    {
+        return at(TimeField::kYear) || at(TimeField::kShortYear) || at(TimeField::kIsoYear);
+    }
+
+    std::optional<std::int64_t> civilMidnight()
+    {
+        using enum TimeField;
+        const std::int64_t shortYear = at(kShortYear).value_or(70);
+        const std::int64_t year = at(kYear).value_or(shortYear + (shortYear < 70 ? 2000 : 1900));
+        const auto first = midnightOf({year, at(kMonth).value_or(1), at(kDay).value_or(1)});
+        if (!first || shortYear > 99) return std::nullopt;
+        const std::int64_t day = *first + (at(kDayOfYear).value_or(1) - 1) * kDayMs;
+        return isEventTime(day) && civilDateOf(day).year == year ? std::optional(day)
+                                                                 : std::nullopt;
+    }
+
+    // The first week of an ISO year is that of 4 January.
+    std::optional<std::int64_t> isoMidnight()
+    {
+        using enum TimeField;
+        const auto fourth = midnightOf({at(kIsoYear).value_or(0), 1, 4});
+        const std::int64_t week = at(kWeek).value_or(0);
+        const std::int64_t weekday = at(kIsoDayOfWeek).value_or(1);
+        if (!fourth || week < 1 || week > 53 || weekday < 1 || weekday > 7) return std::nullopt;
+        return *fourth + ((week - 1) * 7 + weekday - timeFieldOf(*fourth, kIsoDayOfWeek)) * kDayMs;
     }
 
     void skipSpaces() { rest_.remove_prefix(std::min(rest_.find_first_not_of(' '), rest_.size())); }
@@ -233,7 +260,13 @@ private:
     bool readCharacter(char c)
     {
         skipSpaces();
-        return c == ' ' || accept({&c, 1});
+        if (c == ' ' || accept({&c, 1})) return true;
+        const auto isSeparator = [](char one) {
+            return one > ' ' && one < 0x7F && !isAsciiLetter(one) && (one < '0' || one > '9');
+        };
+        if (!isLenient_ || !isSeparator(c)) return false;
+        if (!rest_.empty() && isSeparator(rest_[0])) rest_.remove_prefix(1);
+        return true;
     }
 
     // Returns the number of digits.
@@ -280,6 +313,7 @@ private:
     }
 
     BytesView rest_;
+    bool isLenient_;
     std::array<std::optional<std::int64_t>, kTimeFields> values_;
     std::int64_t offsetMinutes_ = 0;
 };
@@ -358,10 +392,14 @@ Result<TimeFormat> TimeFormat::ofJava(BytesView pattern)
 
 Result<TimeFormat> TimeFormat::ofEither(BytesView pattern)
 {
+    const bool isLenient = pattern.starts_with(kLenientPrefix);
+    if (isLenient) pattern.remove_prefix(kLenientPrefix.size());
     const auto has = [pattern](BytesView word) { return pattern.find(word) != BytesView::npos; };
     const bool mixesCase = (has("yy") && has("M")) || has("H:mm");
     if (mixesCase && !has("24") && !has("MI") && !has("Mon") && !has("DD")) return ofJava(pattern);
-    return ofPostgres(pattern);
+    FS_TRY(TimeFormat format, ofPostgres(pattern));
+    format.isLenient_ = isLenient;
+    return format;
 }
 
 std::int64_t TimeFormat::resolution() const
@@ -377,12 +415,16 @@ bool TimeFormat::hasOffset() const
     return std::ranges::count(parts_, PartStyle::kOffset, &Part::style) > 0;
 }
 
-void TimeFormat::append(Bytes& out, std::int64_t ms, std::int64_t micros,
-                        std::int64_t offsetMs) const
+void TimeFormat::append(Bytes& out, std::int64_t ms, std::int64_t micros, std::int64_t offsetMs,
+                        std::optional<BytesView> zoneName) const
 {
     ms += offsetMs;
     for (std::size_t start = 0; const Part& part : parts_) {
         const std::size_t previous = std::exchange(start, out.size());
+        if (part.style == PartStyle::kOffset && part.text == "UTC" && zoneName) {
+            unicode::appendInCase(out, *zoneName, part.letters);
+            continue;
+        }
         if (part.style == PartStyle::kOffset && offsetMs != 0) {
             out += offsetText(offsetMs, part.text);
             continue;
@@ -442,16 +484,27 @@ void TimeFormat::appendInterval(Bytes& out, Interval interval) const
 
 bool TimeFormat::canParse() const
 {
-    return std::ranges::none_of(parts_, [](const Part& part) {
-        return part.field == TimeField::kWeek || part.field == TimeField::kSecondOfDay
-               || (part.style >= PartStyle::kLastDigits && part.style <= PartStyle::kOrdinalSuffix)
-               || (part.field >= TimeField::kIsoYear && part.field <= TimeField::kQuarter);
-    });
+    using enum TimeField;
+    const auto has = [this](TimeField field) {
+        return std::ranges::any_of(parts_, [field](const Part& part) {
+            return part.field == field && part.style != PartStyle::kLiteral
+                   && part.style != PartStyle::kOffset && part.style != PartStyle::kOrdinalSuffix;
+        });
+    };
+    const auto isWrittenOnly = [](const Part& part) {
+        return part.field == kSecondOfDay || (part.field > kIsoYear && part.field <= kQuarter)
+               || part.style == PartStyle::kLastDigits || part.style == PartStyle::kRoman;
+    };
+    if (std::ranges::any_of(parts_, isWrittenOnly) || has(kIsoYear) != has(kWeek)) return false;
+    return !has(kWeek)
+           || std::ranges::none_of(std::array{kYear, kShortYear, kMonth, kDay, kDayOfYear,
+                                              kDayOfWeek, kDayOfWeekFromOne},
+                                   has);
 }
 
 std::optional<std::int64_t> TimeFormat::parse(BytesView text) const
 {
-    TimeReader reader(text);
+    TimeReader reader(text, isLenient_);
     for (std::size_t i = 0; i < parts_.size(); ++i) {
         const bool adjoins = i + 1 < parts_.size() && parts_[i + 1].style == PartStyle::kNumber;
         if (!reader.read(parts_[i], adjoins)) return std::nullopt;

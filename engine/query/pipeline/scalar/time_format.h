@@ -27,6 +27,10 @@ public:
         unicode::LetterCase letters = unicode::LetterCase::kTitle;
     };
 
+    // With this prefix, ofEither() reads texts as PostgreSQL does: separators need not match, and
+    // the text may be shorter or longer than the pattern.
+    static constexpr BytesView kLenientPrefix = "PG:";
+
     static Result<TimeFormat> ofPostgres(BytesView pattern);
     static Result<TimeFormat> ofJava(BytesView pattern);
     // For functions that both PostgreSQL and Flink have.
@@ -34,7 +38,9 @@ public:
 
     // The text changes only at multiples of this many milliseconds.
     std::int64_t resolution() const;
-    void append(Bytes& out, std::int64_t ms, std::int64_t micros, std::int64_t offsetMs = 0) const;
+    // Without `zoneName`, TZ is written as an offset.
+    void append(Bytes& out, std::int64_t ms, std::int64_t micros, std::int64_t offsetMs = 0,
+                std::optional<BytesView> zoneName = {}) const;
     struct Interval {
         std::int64_t months = 0;
         std::int64_t days = 0;
@@ -44,7 +50,7 @@ public:
     // REQUIRES: fitsIntervals().
     void appendInterval(Bytes& out, Interval interval) const;
     bool hasOffset() const;
-    // False if the pattern has weeks, quarters or other parts that are only written.
+    // False if the pattern has quarters or other parts that are only written, or mixes calendars.
     bool canParse() const;
     // In microseconds.
     std::optional<std::int64_t> parse(BytesView text) const;
@@ -53,6 +59,7 @@ private:
     void addLiteral(BytesView text);
 
     std::vector<Part> parts_;
+    bool isLenient_ = false;
 };
 
 }  // namespace foreshard::sql

@@ -234,8 +234,9 @@ Result<Kernel> prepareTimeParse(const Scalar& call)
     }
     FS_TRY(const TimeFormat format, TimeFormat::ofEither(call.arguments[1].text));
     if (!format.canParse())
-        return Error{Errc::kInvalid,
-                     "weeks, quarters and centuries cannot be read: use year, month and day"};
+        return Error{
+            Errc::kInvalid,
+            "a part of the format cannot be read: use year, month and day, or IYYY and IW"};
     return Kernel([format](KernelCall& c) {
         c.forEachRow([&] { return parsedTime(c, format.parse(c.text(0))); });
     });
