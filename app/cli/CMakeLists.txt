@@ -1,6 +1,6 @@
 add_executable(foreshard main.cpp backtest_command.cpp backup_command.cpp bench_command.cpp cluster_command.cpp cluster_up_command.cpp command_tree.cpp crash_points_command.cpp
     ctl_client.cpp ctl_command.cpp data_commands.cpp deadletter_command.cpp dry_run_json.cpp error_lines.cpp cluster_change.cpp history_command.cpp key_commands.cpp locate_command.cpp
-    compare_command.cpp compared_table.cpp ctl_job_command.cpp ctl_on_call.cpp cluster_recovery.cpp cluster_status.cpp settings_command.cpp job_deployment.cpp job_task_command.cpp
+    compare_command.cpp compared_table.cpp ctl_drill.cpp ctl_job_command.cpp ctl_on_call.cpp cluster_recovery.cpp cluster_status.cpp settings_command.cpp job_deployment.cpp job_task_command.cpp
     manual_commands.cpp member_command.cpp moment.cpp past_moment.cpp pg_listen.cpp pg_slots_command.cpp predict_commands.cpp predictor_watch.cpp
     produce_command.cpp progress_line.cpp rehearse_command.cpp reject_commands.cpp reply_output.cpp reprocess.cpp retry.cpp run_command.cpp run_progress.cpp
     invite_command.cpp run_edit.cpp run_settings.cpp serve_command.cpp silence_advice.cpp simulate_command.cpp sink_command.cpp source_verdict.cpp terminal.cpp usage_advice.cpp why_command.cpp)

@@ -5,6 +5,7 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/storage_bounds.h"
+#include "engine/server/report/catalog_report.h"
 #include "engine/server/report/diagnosis_report.h"
 #include "engine/server/report/machine_report.h"
 #include "engine/server/report/partition_report.h"
@@ -18,7 +19,8 @@ namespace {
 
 std::string healthOf(const ClusterSnapshot& snapshot)
 {
-    std::string text = summaryLine(snapshot) + diagnosisLines(snapshot) + '\n';
+    std::string text =
+        summaryLine(snapshot) + diagnosisLines(snapshot) + '\n' + catalogJobLines(snapshot);
     if (snapshot.job.phase == JobPhase::kNoJob) return text;
     if (!snapshot.partitions.empty())
         return text + replicationLine(snapshot) + '\n' + partitionLines(snapshot);

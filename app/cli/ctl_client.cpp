@@ -94,7 +94,7 @@ public:
         slowness_ = static_cast<int>(
             std::clamp<std::int64_t>((heardAt_ - dialedAt) / kUsualAnswerTime, 1, kSlownessMax));
         // An engine without a catalog ignores the name, and would answer for its only job.
-        if (!job_.empty() && partition_ == kNoPartition && !snapshot_->dataDirectory.starts_with("job "))
+        if (!job_.empty() && partition_ == kNoPartition && snapshot_->jobName.empty())
             return Error{Errc::kInvalid, "--job: this engine has only one job: remove the flag"};
         if (partition_ != kNoPartition && snapshot_->partition != partition_)
             return notPartitioned();

@@ -1,7 +1,7 @@
 // `foreshard ctl`: asks and tells a running engine.
 #include "app/cli/commands.h"
 #include "engine/common/model/scaling/release_command.h"
-#include "app/cli/ctl_client.h"
+#include "app/cli/ctl_drill.h"
 #include "app/cli/ctl_on_call.h"
 #include "app/cli/moment.h"
 #include "app/cli/reply_output.h"
@@ -21,53 +21,10 @@
 #include <cstdio>
 #include <memory>
 #include <optional>
-#include <set>
-#include <thread>
 #include <vector>
-#include <span>
 
 namespace foreshard {
 namespace {
-
-struct CtlFlags {
-    std::string endpoint;
-    WireSecurity security;
-    bool json = false;
-    bool dryRun = false;
-    LogIndex expectVersion = 0;
-    std::uint32_t partition = kNoPartition;
-    // Of the subcommands; each uses its own.
-    std::uint32_t shard = 0;
-    std::uint32_t other = 0;
-    LogIndex plan = 0;
-    std::uint32_t node = UINT32_MAX;
-    bool nodeGiven = false;
-    std::uint32_t count = 0;
-    std::vector<std::uint32_t> shards;
-    bool lift = false;
-    std::uint64_t checkpoint = 0;
-    std::string word;
-    std::string job;
-    std::string fault = "constant";
-    bool faultGiven = false;
-    bool noWait = false;
-    LocateCommand locate;
-    AutoscaleWords autoscale;
-    ExpectWords expect;
-};
-
-Result<Message> ask(const CtlFlags& flags, CommandBody body)
-{
-    Command command;
-    command.id = 1;
-    command.dryRun = flags.dryRun;
-    command.expectVersion = flags.expectVersion;
-    command.partition = flags.partition;
-    command.job = flags.job;
-    command.actor = "ctl";
-    command.body = std::move(body);
-    return askEngine(flags.endpoint, flags.security, command);
-}
 
 int show(const CtlFlags& flags, const std::string& part)
 {
@@ -158,118 +115,6 @@ int expectLoad(const CtlFlags& flags)
     return command.ok() ? tell(flags, *command) : reportError(command.error());
 }
 
-// Whose drills an engine lists, and their ids, which are not ordered across leaders.
-struct DrillsBefore {
-    std::string data;
-    std::set<std::uint64_t> ids;
-};
-
-std::optional<ClusterSnapshot> askStatus(const CtlFlags& flags)
-{
-    Result<Message> answer = ask(flags, StatusCommand{});
-    auto* snapshot = answer.ok() ? std::get_if<ClusterSnapshot>(&*answer) : nullptr;
-    return snapshot == nullptr ? std::nullopt : std::optional(std::move(*snapshot));
-}
-
-// The card of the drill once it is over; nothing when that takes too long, or the engine ends.
-std::optional<DrillSnapshot> followDrill(const CtlFlags& flags, const DrillCommand& drill,
-                                         const DrillsBefore& before)
-{
-    constexpr auto kPatience = std::chrono::seconds(90);
-    constexpr auto kAgain = std::chrono::milliseconds(100);
-    const auto until = std::chrono::steady_clock::now() + kPatience;
-    const bool ofLeader =
-        drill.kind == DrillKind::kKillLeader || drill.kind == DrillKind::kPartitionLeader;
-    // While another member of the control log is elected nobody may answer.
-    for (int left = ofLeader ? 3 : 1; left > 0 && std::chrono::steady_clock::now() < until;) {
-        const std::optional<ClusterSnapshot> now = askStatus(flags);
-        if (!now) {
-            --left;
-            continue;
-        }
-        if (now->dataDirectory != before.data) break;  // another engine
-        for (const DrillSnapshot& one : now->drills) {
-            const bool its = !before.ids.contains(one.id) && one.kind == drill.kind
-                             && one.target == drill.node.value;
-            if (its && one.over) return one;
-        }
-        std::this_thread::sleep_for(kAgain);
-    }
-    return std::nullopt;
-}
-
-int runDrill(const CtlFlags& flags, const DrillCommand& drill)
-{
-    DrillsBefore before;
-    if (const auto now = askStatus(flags)) {
-        before.data = now->dataDirectory;
-        for (const DrillSnapshot& one : now->drills)
-            before.ids.insert(one.id);
-    }
-    const Result<Message> answer = ask(flags, drill);
-    if (!answer.ok()) return reportError(answer.error());
-    const auto* reply = std::get_if<CommandReply>(&*answer);
-    if (reply == nullptr) return 1;
-    const bool follows = reply->ok && !flags.dryRun && !flags.noWait;
-    if (reply->ok && !flags.json) {
-        if (const int code = printOut(shown(reply->message) + "\n"); code != 0) return code;
-    }
-    const std::optional<DrillSnapshot> card =
-        follows ? followDrill(flags, drill, before) : std::nullopt;
-    if (flags.json) {
-        static_cast<void>(printOut(replyJson(*reply, card ? &*card : nullptr)));
-    } else if (card) {
-        static_cast<void>(printOut(describe(*card) + "\n"));
-    }
-    if (!reply->ok) return reportError(Error{reply->code, reply->message});
-    if (!follows || card) return 0;
-    return reportError(
-        Error{Errc::kTimeout,
-              "drill " + flags.word
-                  + ": no result yet: the engine has exited or needs more time: see `drills`"});
-}
-
-std::string drillNames(const std::string& between)
-{
-    std::string names;
-    for (const auto name : kNames<DrillKind>)
-        names += (names.empty() ? "" : between) + std::string(name);
-    return names + between + "kill-worker";
-}
-
-int drill(const CtlFlags& flags)
-{
-    const bool ofWorker = flags.word == "kill-worker";
-    const std::optional<DrillKind> kind =
-        ofWorker ? DrillKind::kKillNode : named<DrillKind>(flags.word);
-    const bool needsNumber = kind && *kind != DrillKind::kKillLeader
-                             && *kind != DrillKind::kPartitionLeader
-                             && *kind != DrillKind::kBreakModel;
-    if (needsNumber && !flags.nodeGiven) {
-        return reportError(
-            Error{Errc::kInvalid,
-                  "drill " + flags.word
-                      + ": the target is missing: add its number after the drill's name"});
-    }
-    if (kind && !needsNumber && flags.nodeGiven)
-        return reportError(Error{
-            Errc::kInvalid, "drill " + flags.word + ": this drill takes no number: remove it"});
-    if (kind && *kind != DrillKind::kBreakModel && flags.faultGiven)
-        return reportError(
-            Error{Errc::kInvalid, "--fault applies only to drill break-model: remove it"});
-    if (kind) {
-        const std::optional<ModelFault> fault = named<ModelFault>(flags.fault);
-        return runDrill(flags, {*kind, NodeId{flags.nodeGiven ? flags.node : 0},
-                                fault.value_or(ModelFault::kConstant), ofWorker});
-    }
-    CommandReply refused;
-    refused.ok = false;
-    refused.code = Errc::kNotFound;
-    refused.message = "drill " + flags.word + ": unknown drill: use one of " + drillNames(", ");
-    if (flags.json) static_cast<void>(printOut(replyJson(refused)));
-    return reportError(Error{refused.code, refused.message});
-}
-
 using Flags = std::shared_ptr<CtlFlags>;
 
 void addShows(CLI::App& ctl, const Flags& flags, int& exitCode)
@@ -279,7 +124,7 @@ void addShows(CLI::App& ctl, const Flags& flags, int& exitCode)
     ctl.add_subcommand("events", "list events since control started; `history` has earlier ones")
         ->callback([flags, &exitCode] { exitCode = show(*flags, "events"); });
     for (const char* part : {"shards", "nodes", "raft", "checkpoints", "plans", "proposals",
-                             "drills", "operators", "stages", "partitions"}) {
+                             "drills", "operators", "stages", "partitions", "jobs"}) {
         ctl.add_subcommand(part, part == std::string("raft")
                                      ? "show the control log and its members"
                                      : std::string("list the ") + part)
@@ -430,28 +275,6 @@ void addIsolate(CLI::App& ctl, const Flags& flags, int& exitCode)
     });
 }
 
-void addDrill(CLI::App& ctl, const Flags& flags, int& exitCode)
-{
-    CLI::App* command =
-        ctl.add_subcommand("drill",
-                           "inject a fault and measure the recovery: kill-node NODE, freeze-node "
-                           "NODE, delay-box NODE, lose-checkpoint SHARD, break-model, kill-leader, "
-                           "partition-leader, slow-disk MEMBER, kill-worker PARTITION");
-    addOption(*command, "name " + drillNames("|"), flags->word)->required();
-    CLI::Option* which =
-        command->add_option("number", flags->node, "the node, shard or member to target");
-    CLI::Option* fault = command
-                             ->add_option("--fault", flags->fault,
-                                          "for break-model: constant, senseless, tenfold, stale")
-                             ->check(CLI::IsMember({"constant", "senseless", "tenfold", "stale"}));
-    command->add_flag("--no-wait", flags->noWait, "do not wait for the drill to finish");
-    command->callback([flags, which, fault, &exitCode] {
-        flags->nodeGiven = which->count() > 0;
-        flags->faultGiven = fault->count() > 0;
-        exitCode = drill(*flags);
-    });
-}
-
 void addDecisions(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
     for (const bool accept : {true, false}) {
@@ -573,7 +396,8 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     ctl->add_option("--expect-version", flags->expectVersion,
                     "refuse unless the shard map is at this version");
     addOption(*ctl, "--partition N", flags->partition, "address the engine of this partition");
-    CLI::Option* const job = addOption(*ctl, "--job NAME", flags->job, "address the job of this materialized view or sink");
+    CLI::Option* const job = addOption(*ctl, "--job NAME", flags->job,
+                                       "address the job of this materialized view or sink");
     addShows(*ctl, flags, exitCode);
     addChanges(*ctl, flags, exitCode);
     addAutoscaling(*ctl, flags, exitCode);
@@ -585,8 +409,8 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     const std::size_t forAnyJob = all().size();
     addCtlJobCommands(*ctl, connection, exitCode);
     addCtlOnCallCommands(*ctl, connection, exitCode);
-    for (const std::vector<CLI::App*> commands = all(); CLI::App* const one : std::span(commands).subspan(forAnyJob))
-        one->excludes(job);
+    for (std::size_t i = forAnyJob; i < all().size(); ++i)
+        all()[i]->excludes(job);
     ctl->add_subcommand("tail", "show recent input records and output rows")
         ->callback([flags, &exitCode] { exitCode = tell(*flags, TailCommand{}); });
     CLI::App* command = ctl->add_subcommand("locate", "find a record or a key");

@@ -91,8 +91,11 @@ Status serveWorker(MachineOptions options, const ServeFlags& flags)
     if (!flags.jobData.empty()) options.folder = {flags.jobData, options.folder.path};
     const Result<Membership> here = options.folder.read();
     const bool namesWorker = here.ok() && here->roster.partitions != 0;
-    const std::string prefix = (options.job.empty() ? "" : "job " + options.job + ": ") + partitionName(*flags.worker) + ": ";
-    options.log = keepLogInFile(options.folder.home(), prefix, logFor(options.verbose, namesWorker ? prefix : ""));
+    const std::string prefix =
+        (options.job.empty() ? "" : "job " + options.job + ": ") + partitionName(*flags.worker)
+        + ": ";
+    options.log = keepLogInFile(options.folder.home(), prefix,
+                                logFor(options.verbose, namesWorker ? prefix : ""));
     return runWorker(options, *flags.worker);
 }
 
@@ -176,7 +179,8 @@ void addServeCommand(CLI::App& app, int&)
     addOption(*command, "--epoch N", flags->epoch.value, "internal: the worker's first epoch")
         ->needs(worker);
     addOption(*command, "--job NAME", machine.job, "internal: the worker's job")->needs(worker);
-    addOption(*command, "--job-data DIR", flags->jobData, "internal: the folder of that job")->needs(worker);
+    addOption(*command, "--job-data DIR", flags->jobData, "internal: the folder of that job")
+        ->needs(worker);
     command->add_flag("-v,--verbose", machine.verbose, "log every state change on standard error");
     command->callback([flags] {
         const Status status = serve(*flags);

@@ -131,6 +131,41 @@ class Catalog(CatalogTest):
         self.wait_for(lambda: self.jobs()["spent_sink"].records == 3)
         self.wait_for(lambda: any(stored(one.name) for one in self.folder.glob("typed*.db")))
 
+    def test_a_job_in_trouble_is_reported_while_the_others_run(self):
+        self.append("changes.jsonl", '{"op": "c", "after": {"id": 1}}')
+        self.rows(f"""
+            CREATE TABLE changes (id int PRIMARY KEY)
+                WITH (path = '{self.folder}/changes.jsonl', format = 'debezium-json');
+            CREATE MATERIALIZED VIEW broken AS TABLE changes;
+            CREATE TABLE t (n int); CREATE MATERIALIZED VIEW sound AS TABLE t""")
+        self.await_rows("TABLE broken", [(1,)])
+        self.append("changes.jsonl", '{"op": "c", "after": {"id": "x"}}')
+        self.wait_for(lambda: self.jobs()["broken"].state == "failing")
+
+        def is_refused_or_noticed():
+            told = []
+            reader = self.connect()
+            reader.add_notice_handler(lambda notice: told.append(notice.message_primary))
+            try:
+                reader.execute("TABLE broken")
+            except psycopg.Error as error:
+                told.append(str(error))
+            reader.close()
+            return "cannot apply the change" in str(told)
+        self.wait_for(is_refused_or_noticed)
+        self.await_rows("SELECT view_name, problem <> '' FROM foreshard.freshness ORDER BY 1",
+                        [("broken", True), ("sound", False)])
+        self.rows("INSERT INTO t VALUES (1)")
+        self.assertEqual(self.rows("TABLE sound"), [(1,)])
+        self.endpoint = f"ipc://{self.cluster}/m0/ctl.sock"
+        self.wait_for(lambda: "job-down" in self.ctl("--json", "diagnosis").stdout)
+        self.assertRegex(self.ctl("jobs").stdout, r"sound +materialized view +running +m0")
+        self.assertEqual([job["name"] for job in self.status()["jobs"]], ["broken", "sound"])
+        self.assertIn("there is no job", self.ctl("--job", "t", "status").stderr)
+        audit = self.call("history", "--data", self.cluster / "m0", "--kind", "command").stdout
+        self.assertRegex(audit, r'create materialized view "+sound')
+        self.assertIn("operator (SQL login)", audit)
+
     def test_only_an_operator_changes_anything(self):
         self.rows("CREATE TABLE t (n int); INSERT INTO t VALUES (7);"
                   "CREATE VIEW half AS SELECT n / 2 AS n FROM t")

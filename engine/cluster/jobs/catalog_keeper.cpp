@@ -1,5 +1,6 @@
 #include "engine/cluster/jobs/catalog_keeper.h"
 
+#include "engine/common/base/mutant.h"
 #include "engine/common/model/scaling/field_codec.h"
 
 namespace foreshard {
@@ -15,6 +16,7 @@ auto fieldsOf(CatalogHead& v) { return std::tie(v.version, v.parts); }
 
 std::string keyOfPart(std::uint64_t version, std::uint64_t part)
 {
+    if (mutant(Mutant::kCatalogInPlace)) version = 0;
     return "catalog/" + std::to_string(version % 2) + '/' + std::to_string(part);
 }
 

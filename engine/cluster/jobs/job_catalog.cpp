@@ -159,13 +159,21 @@ void JobCatalog::discardStorage(CatalogObject& object)
     if (storage.stream != 0 || storage.job.generation != 0) dropped.push_back(std::move(storage));
 }
 
-void JobCatalog::advance(std::uint64_t change)
+Result<Bytes> draftOfChange(const JobCatalog& base, std::uint64_t change, const CatalogEdit& edit)
 {
-    ++version;
-    if (changes.size() >= kRememberedChanges) changes.erase(changes.begin());
-    changes.push_back(change);
-    for (CatalogObject& object : objects)
-        if (object.job.generation != 0 && object.job.since == 0) object.job.since = version;
+    if (std::ranges::count(base.changes, change) > 0) return Bytes();
+    JobCatalog draft = base;
+    FS_TRY_STATUS(edit(draft));
+    ++draft.version;
+    if (draft.changes.size() >= kRememberedChanges) draft.changes.erase(draft.changes.begin());
+    draft.changes.push_back(change);
+    for (CatalogObject& object : draft.objects)
+        if (object.job.generation != 0 && object.job.since == 0) object.job.since = draft.version;
+    const bool hasFewDropped = draft.dropped.size() <= field_codec::kItemsMax;
+    Bytes encoded = encodeCatalog(std::move(draft));
+    if (hasFewDropped && encoded.size() <= JobCatalog::kBytesMax) return encoded;
+    return Error{Errc::kBusy, "the catalog would be too large"}.withAdvice(
+        "drop some objects, and wait until their storage is deleted");
 }
 
 Bytes encodeCatalog(JobCatalog catalog) { return encodeFields(std::move(catalog)); }

@@ -4,6 +4,7 @@
 #include "engine/common/base/result.h"
 #include "engine/common/model/cluster.h"
 
+#include <functional>
 #include <memory>
 
 namespace foreshard {
@@ -95,10 +96,13 @@ struct JobCatalog {
     std::string titleOf(const CatalogObject& object) const;
     // The storage is deleted some time after this version is committed.
     void discardStorage(CatalogObject& object);
-    // Makes this draft the next version.
-    void advance(std::uint64_t change);
 };
 using SharedJobCatalog = std::shared_ptr<const JobCatalog>;
+
+using CatalogEdit = std::function<Status(JobCatalog&)>;
+// The encoded next version, with the edit and the id of its change. Empty: `base` already has that
+// change. A client offers the draft of each newer version until then.
+Result<Bytes> draftOfChange(const JobCatalog& base, std::uint64_t change, const CatalogEdit& edit);
 
 Bytes encodeCatalog(JobCatalog catalog);
 Result<JobCatalog> decodeCatalog(BytesView bytes);

@@ -2,7 +2,21 @@
 
 #include "engine/cluster/overview/overview_service.h"
 
+#include <cmath>
+
 namespace foreshard {
+namespace {
+
+class StatusCompletion final : public CoordinatorService {
+public:
+    explicit StatusCompletion(std::function<void(ClusterSnapshot&)> add) : add_(std::move(add)) {}
+    void complete(ClusterSnapshot& status) override { add_(status); }
+
+private:
+    std::function<void(ClusterSnapshot&)> add_;
+};
+
+}  // namespace
 
 // Carries the job's messages as those of one service of the cluster. Replies to clients go
 // directly through the machine's door.
@@ -121,7 +135,8 @@ void JobMachine::receive(const Machine& sender, JobTraffic traffic)
     traffic_->deliver(sender, std::move(traffic));
 }
 
-void JobMachine::lead(const CoordinatorPort& leader)
+void JobMachine::lead(const CoordinatorPort& leader,
+                      const std::function<void(ClusterSnapshot&)>& complete)
 {
     const Roster& cluster = leader.keeper.roster();
     roster_.machines = cluster.machines;
@@ -135,7 +150,32 @@ void JobMachine::lead(const CoordinatorPort& leader)
         Coordinator::start(env_, leader.keeper, control_, 0, {&machine_.loads(), &roster_});
     if (!started.ok()) return control_.log(LogLevel::kWarning, started.error().message);
     coordinator_ = std::move(*started);
-    coordinator_->serve(router_.services(), {makeOverviewService, makeEventService});
+    const auto makeCompletion = [this, complete](const CoordinatorPort& port) {
+        view_ = &port.view;
+        return std::make_unique<StatusCompletion>(complete);
+    };
+    coordinator_->serve(router_.services(),
+                        {makeOverviewService, makeEventService, makeCompletion});
+}
+
+void JobMachine::describe(CatalogEntry& entry) const
+{
+    if (!coordinator_ || !view_->isComplete()) return;
+    const ClusterSnapshot status = view_->snapshot();
+    entry.state = nameOf(PartitionState::kRunning);
+    bool runs = true;
+    for (const PartitionSnapshot& partition : status.partitions) {
+        if (partition.state != PartitionState::kRunning && std::exchange(runs, false))
+            entry.state = nameOf(partition.state);
+        entry.machines.push_back(partition.owner);
+        entry.records += partition.recordsApplied;
+        entry.lagRecords += partition.lagRecords;
+        if (entry.problem.empty()) entry.problem = partition.problem;
+    }
+    entry.recordsPerSecond = static_cast<std::uint64_t>(std::llround(status.recordsPerSecond));
+    entry.lagMs = static_cast<std::uint64_t>(std::max<std::int64_t>(status.flow.lagMs, 0));
+    for (const std::string& problem : {status.source.problem, status.sink.problem})
+        if (entry.problem.empty()) entry.problem = problem;
 }
 
 void JobMachine::resign()

@@ -24,14 +24,17 @@ public:
     Status start();
     // `sender` is proven.
     void receive(const Machine& sender, JobTraffic traffic);
-    // Call this in every tick of the leader. `leader` is valid until resign().
-    void lead(const CoordinatorPort& leader);
+    // Call this in every tick of the leader. `leader` is valid until resign(). `complete` adds to
+    // the job's status.
+    void lead(const CoordinatorPort& leader, const std::function<void(ClusterSnapshot&)>& complete);
     void resign();
 
     Agent& agent() { return agent_; }
     ServiceRouter& router() { return router_; }
     // Null unless this machine leads.
     Coordinator* coordinator() { return coordinator_.get(); }
+    // Sets the state and the figures, as far as this machine knows them.
+    void describe(CatalogEntry& entry) const;
 
 private:
     class Traffic;
@@ -46,6 +49,7 @@ private:
     ControlOptions control_;
     std::unique_ptr<Log> log_;
     std::unique_ptr<Coordinator> coordinator_;
+    const CoordinatorView* view_ = nullptr;  // of coordinator_
 };
 
 }  // namespace foreshard

@@ -4,32 +4,43 @@
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>
-#include <set>
 
 namespace foreshard {
 namespace {
 
 constexpr Nanos kAskForCatalogEvery = 1s;
 constexpr Nanos kAskForFirstCatalogEvery = 200ms;
+constexpr Nanos kListJobsEvery = 1s;
 
-// A job is in the state of its first partition that does not run.
-JobState stateOfJob(std::uint64_t generation, const ClusterSnapshot& status)
+// These are the same for all jobs, and the deployed job's coordinator runs them.
+bool concernsMachines(const CommandBody& body)
 {
-    JobState job{generation, nameOf(PartitionState::kRunning)};
-    std::set<std::string> machines;
-    bool runs = true;
-    for (const PartitionSnapshot& partition : status.partitions) {
-        if (partition.state != PartitionState::kRunning && std::exchange(runs, false))
-            job.state = nameOf(partition.state);
-        if (!partition.owner.empty() && machines.insert(partition.owner).second)
-            job.machines += (job.machines.empty() ? "" : ", ") + partition.owner;
-        job.records += partition.recordsApplied;
-        job.lagRecords += partition.lagRecords;
-        if (job.problem.empty()) job.problem = partition.problem;
+    const auto* const drill = std::get_if<DrillCommand>(&body);
+    return (drill != nullptr && drill->kind == DrillKind::kKillLeader)
+           || std::holds_alternative<DrainCommand>(body)
+           || std::holds_alternative<CordonCommand>(body)
+           || std::holds_alternative<TransferLeaderCommand>(body)
+           || std::holds_alternative<InviteMachineCommand>(body)
+           || std::holds_alternative<RemoveMachineCommand>(body)
+           || std::holds_alternative<MachineLogCommand>(body)
+           || std::holds_alternative<InvitationCommand>(body);
+}
+
+// For the audit log. Has no definition, which may be a secret.
+std::vector<std::string> changesBetween(const JobCatalog& before, const JobCatalog& after)
+{
+    std::vector<std::string> changes;
+    for (const CatalogObject& object : before.objects)
+        if (after.find(object.id) == nullptr) changes.push_back("drop " + before.titleOf(object));
+    for (const CatalogObject& object : after.objects) {
+        const CatalogObject* const old = before.find(object.id);
+        if (old == nullptr) changes.push_back("create " + after.titleOf(object));
+        if (old != nullptr && old->name != object.name)
+            changes.push_back("rename " + before.titleOf(*old) + " to \"" + object.name + '"');
+        if (old != nullptr && old->stream != object.stream)
+            changes.push_back("truncate " + after.titleOf(object));
     }
-    for (const std::string& problem : {status.source.problem, status.sink.problem})
-        if (job.problem.empty()) job.problem = problem;
-    return job;
+    return changes;
 }
 
 }  // namespace
@@ -64,16 +75,48 @@ public:
     {
         coordinate();
         removeDroppedBlobs();
+        if (port_.view.now() >= listAt_) list();
     }
+
+    void complete(ClusterSnapshot& status) override { status.catalog = entries_; }
 
     void coordinate()
     {
         if (!keeper_) return;
-        for (const auto& [generation, job] : set_.jobs_)
-            set_.catalog_->ownerOfJob(generation) != nullptr ? job->lead(port_) : job->resign();
+        for (const auto& [generation, job] : set_.jobs_) {
+            if (set_.catalog_->ownerOfJob(generation) == nullptr) {
+                job->resign();
+                continue;
+            }
+            job->lead(port_, [this, id = generation](ClusterSnapshot& status) {
+                complete(status);
+                status.job.generation = id;
+                if (const CatalogObject* const owner = set_.catalog_->ownerOfJob(id))
+                    status.jobName = set_.catalog_->fullName(*owner);
+            });
+        }
     }
 
 private:
+    void list()
+    {
+        listAt_ = port_.view.now() + kListJobsEvery;
+        if (!keeper_) return;
+        const JobCatalog& catalog = *set_.catalog_;
+        entries_.clear();
+        for (const CatalogObject& object : catalog.objects) {
+            CatalogEntry& entry =
+                entries_.emplace_back(CatalogEntry{catalog.fullName(object), nameOf(object.kind)});
+            for (const ObjectId id : object.reads)
+                if (const CatalogObject* const read = catalog.find(id))
+                    entry.reads.push_back(catalog.fullName(*read));
+            entry.generation = object.job.generation;
+            if (entry.hasJob()) entry.state = nameOf(PartitionState::kStarting);
+            if (const auto job = set_.jobs_.find(entry.generation); job != set_.jobs_.end())
+                job->second->describe(entry);
+        }
+    }
+
     void takeOrder(const ServicePeer& from, const SharedBytes& bytes)
     {
         Result<CatalogOrder> order = decodeFields<CatalogOrder>(bytes);
@@ -81,20 +124,23 @@ private:
         if (!order.ok() || sender == nullptr) return;
         CatalogNews news{.listing = order->listing};
         if (order->known <= keeper_->version()) news.catalog = keeper_->encoded();
-        for (const auto& [generation, job] : set_.jobs_) {
-            if (news.listing == 0 || job->coordinator() == nullptr) continue;
-            if (const auto status = job->coordinator()->snapshot())
-                news.jobs.push_back(stateOfJob(generation, *status));
-        }
-        if (news.listing != 0 || !news.catalog.empty())
+        if (news.listing != 0) list();
+        std::ranges::copy_if(entries_, std::back_inserter(news.jobs), &CatalogEntry::hasJob);
+        if (news.listing != 0 || !news.catalog.empty() || !news.jobs.empty())
             port_.services.send(from, kCatalogService, encodeFields(std::move(news)));
         if (!order->draft.empty() && sender->is(MachineRole::kControl)
             && port_.keeper.roster().dataFormat >= kFirstFormatWithCatalog)
-            keeper_->offer(std::move(order->draft), [this] { announce(); });
+            keeper_->offer(std::move(order->draft),
+                           [this, actor = printable(order->actor)] { announce(actor); });
     }
 
-    void announce()
+    void announce(const std::string& actor)
     {
+        const SharedJobCatalog before = set_.catalog_;
+        set_.adopt(keeper_->encoded());
+        for (const std::string& change : changesBetween(*before, *set_.catalog_))
+            port_.audit(printable(change), actor);
+        list();
         const SharedBytes news = encodeFields(CatalogNews{keeper_->encoded()});
         for (const Machine& machine : port_.keeper.roster().machines)
             port_.services.send({machine.name}, kCatalogService, news);
@@ -121,6 +167,8 @@ private:
     std::unique_ptr<CatalogKeeper> keeper_;  // null: the stored catalog cannot be read
     std::shared_ptr<void> listener_;
     bool isRemoving_ = false;
+    std::vector<CatalogEntry> entries_;
+    Nanos listAt_{0};
     Lifetime lifetime_;
 };
 
@@ -184,7 +232,8 @@ void JobSet::takeNews(const ServicePeer& from, const SharedBytes& bytes)
     const Machine* const sender = senderOf(from);
     if (!news.ok() || sender == nullptr || !sender->is(MachineRole::kControl)) return;
     if (!news->catalog.empty()) adopt(news->catalog);
-    if (news->listing != 0) options_.onListing(news->listing, std::move(news->jobs));
+    if (news->listing != 0 || !news->jobs.empty())
+        options_.onListing(news->listing, std::move(news->jobs));
 }
 
 void JobSet::takeTraffic(const ServicePeer& from, const SharedBytes& bytes)
@@ -207,7 +256,7 @@ void JobSet::adopt(BytesView encoded)
 Result<bool> JobSet::divert(const std::string& client, const Command& command)
 {
     const CommandBody& body = command.body;
-    if (command.job.empty()) {
+    if (command.job.empty() || concernsMachines(body)) {
         if (!std::holds_alternative<DrainCommand>(body)
             && !std::holds_alternative<CordonCommand>(body))
             return false;
@@ -225,7 +274,7 @@ Result<bool> JobSet::divert(const std::string& client, const Command& command)
         return true;
     }
     return Error{Errc::kNotFound, "there is no job \"" + printable(command.job) + '"'}.withAdvice(
-        "list the jobs with SHOW JOBS in psql");
+        "list the jobs with `ctl jobs`");
 }
 
 bool JobSet::drain(const Machine& machine)

@@ -14,8 +14,8 @@ public:
         LogSink log;
         // A newer version. The host then adds and removes jobs.
         std::function<void(SharedJobCatalog)> onCatalog;
-        // The reply to CatalogOrder::listing.
-        std::function<void(std::uint64_t listing, std::vector<JobState>)> onListing;
+        // The state of the jobs, every second and in reply to CatalogOrder::listing.
+        std::function<void(std::uint64_t listing, std::vector<CatalogEntry>)> onListing;
     };
 
     explicit JobSet(Options options) : options_(std::move(options)) {}

@@ -79,6 +79,7 @@ enum class Mutant : std::uint8_t {
     kRaftStandsUntried,         // an election begins without a trial
     kTrustHistory,              // a restored database is taken for the one that the job has read
     kTrustNewPartition,         // an attached partition is taken for an empty one
+    kCatalogInPlace,            // a version of the catalog overwrites the parts of the current one
 };
 
 struct MutantName {

@@ -15,6 +15,7 @@ inline constexpr char kCheckpointsInvalid[] = "checkpoints-invalid";
 inline constexpr char kSinkRefusing[] = "sink-refusing";
 inline constexpr char kMachineUnreachable[] = "machine-unreachable";
 inline constexpr char kWorkerFailed[] = "worker-failed";
+inline constexpr char kJobDown[] = "job-down";
 inline constexpr char kPartitionDown[] = "partition-down";
 inline constexpr char kShardsDown[] = "shards-down";
 inline constexpr char kFrequentElections[] = "frequent-elections";

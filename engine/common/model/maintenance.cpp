@@ -102,6 +102,8 @@ std::string loadObstacle(const ClusterSnapshot& status, const MachineSnapshot& m
 bool hasWork(const ClusterSnapshot& status, const MachineSnapshot& machine)
 {
     const NodeSnapshot* const node = nodeOfMachine(status, machine);
+    for (const CatalogEntry& entry : status.catalog)
+        if (std::ranges::count(entry.machines, machine.name) > 0) return true;
     if (status.job.phase == JobPhase::kNoJob) return false;
     return (node != nullptr && node->shards > 0)
            || std::ranges::any_of(status.partitions, [&machine](const PartitionSnapshot& one) {
@@ -111,6 +113,10 @@ bool hasWork(const ClusterSnapshot& status, const MachineSnapshot& machine)
 
 bool isSettling(const ClusterSnapshot& status)
 {
+    for (const CatalogEntry& entry : status.catalog)
+        if (entry.state == nameOf(PartitionState::kStarting)
+            || entry.state == nameOf(PartitionState::kMoving))
+            return true;
     return status.job.phase != JobPhase::kNoJob
            && std::ranges::any_of(status.partitions, [](const PartitionSnapshot& one) {
                   return one.state == PartitionState::kStarting
@@ -146,7 +152,10 @@ StopVerdict stopVerdictOf(const ClusterSnapshot& status, const std::string& mach
             TransferLeaderCommand{static_cast<std::uint32_t>(successorOf(status, *found)->member)}};
     const NodeSnapshot* const node = nodeOfMachine(status, *found);
     const bool takesNoWork = node == nullptr || node->cordoned;
-    if (!works && !isSettling(status) && (takesNoWork || status.job.phase == JobPhase::kNoJob))
+    if (!works && !isSettling(status)
+        && (takesNoWork
+            || (status.job.phase == JobPhase::kNoJob
+                && std::ranges::none_of(status.catalog, &CatalogEntry::hasJob))))
         return {kReady, "safe to stop now"};
     StopVerdict verdict{kAfterHandOver, "safe to stop after a handover"};
     if (node != nullptr && (works || !takesNoWork) && !isSettling(status))

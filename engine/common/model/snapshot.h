@@ -271,6 +271,8 @@ struct ClusterSnapshotFields {
     std::vector<TimeShare> time = {};
     std::vector<HotKey> hotKeys = {};
     Diagnosis diagnosis = {};
+    std::vector<CatalogEntry> catalog = {};  // each after those that it reads
+    std::string jobName = {};                // set: the status is of this job of the catalog
 };
 
 // Its special members are compiled once, in message.cpp.

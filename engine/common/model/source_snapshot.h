@@ -76,7 +76,7 @@ struct TableSnapshot {
     std::string timeColumn = {};
     std::int64_t delayMs = 0;  // of its watermark
     std::int64_t idleMs = 0;   // 0: event time stands still while the input is quiet
-    std::uint64_t settled = 0;  // records of all three kinds whose results this partition has released
+    std::uint64_t settled = 0;  // records of any kind whose results this partition has released
     friend bool operator==(const TableSnapshot&, const TableSnapshot&) = default;
 };
 

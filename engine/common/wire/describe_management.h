@@ -53,6 +53,21 @@ FS_DESCRIBE(JobTask)
     FS_DETAIL(needsPartial, NeedsPartial);
 }
 
+FS_DESCRIBE(CatalogEntry)
+{
+    FS_DETAIL(name, Name);
+    FS_DETAIL(kind, Kind);
+    FS_DETAIL(reads, Reads);
+    FS_DETAIL(generation, Generation);
+    FS_DETAIL(state, State);
+    FS_DETAIL(machines, Machines);
+    FS_DETAIL(records, Records);
+    FS_DETAIL(recordsPerSecond, RecordsPerSecond);
+    FS_DETAIL(lagRecords, LagRecords);
+    FS_DETAIL(lagMs, LagMs);
+    FS_DETAIL(problem, Problem);
+}
+
 FS_DESCRIBE(JobSnapshot)
 {
     FS_DETAIL(phase, Phase);

@@ -276,6 +276,8 @@ FS_MESSAGE(ClusterSnapshot)
     FS_DETAIL(time, Time);
     FS_DETAIL(hotKeys, HotKeys);
     FS_DETAIL(diagnosis, Diagnosis);
+    FS_DETAIL(catalog, Catalog);
+    FS_DETAIL(jobName, JobName);
 }
 
 FS_DESCRIBE(ListChange)

@@ -1594,6 +1594,8 @@ struct ClusterSnapshot {
   time @59 :List(TimeShare);
   hotKeys @60 :List(HotKey);
   diagnosis @61 :Diagnosis;
+  catalog @62 :List(CatalogEntry);
+  jobName @63 :Text;
 }
 
 # model/snapshot_change.h
@@ -2181,6 +2183,20 @@ struct JobTask {
   startedMs @6 :Int64;
   endedMs @7 :Int64;
   needsPartial @8 :Bool;
+}
+
+struct CatalogEntry {
+  name @0 :Text;
+  kind @1 :Text;
+  reads @2 :List(Text);
+  generation @3 :UInt64;
+  state @4 :Text;
+  machines @5 :List(Text);
+  records @6 :UInt64;
+  recordsPerSecond @7 :UInt64;
+  lagRecords @8 :UInt64;
+  lagMs @9 :UInt64;
+  problem @10 :Text;
 }
 
 struct JobSnapshot {

@@ -5,18 +5,17 @@
 namespace foreshard::catalog {
 namespace {
 
-// Longer than a failover, during which a job also reports a problem.
-constexpr Nanos kFailingJobAwaited = 10s;
+constexpr std::uint64_t kNoticedLagMs = 10'000;
 
 class CatalogSession final : public pg::ChangeSession {
 public:
     CatalogSession(ClusterCatalog& cluster, ViewStore& deployed, pg::QueryMemory& memory,
-                   bool isOperator)
+                   const std::string& operatorName)
         : cluster_(cluster),
           deployed_(deployed),
           hasDeployedJob_(cluster.hasDeployedJob()),
-          isOperator_(isOperator),
-          transaction_(cluster, memory)
+          isOperator_(!operatorName.empty()),
+          transaction_(cluster, memory, operatorName + " (SQL login)")
     {
     }
 
@@ -92,6 +91,10 @@ public:
     {
         return hasDeployedJob_ ? deployed_.status(mayWait) : std::vector<ClusterSnapshot>();
     }
+    Result<std::vector<CatalogEntry>> catalogJobs(const MayWait& mayWait) override
+    {
+        return cluster_.jobs(mayWait);
+    }
     Diagnosis clusterDiagnosis() override { return deployed_.clusterDiagnosis(); }
 
     Status show(const Tokens& statement, const pg::ChangeContext& context,
@@ -141,6 +144,12 @@ public:
         return withScope(context, std::bind_front(pushRows, std::cref(input), data));
     }
 
+    std::vector<std::string> takeNotices() override
+    {
+        const std::set<std::string> taken = std::exchange(notices_, {});
+        return {taken.begin(), taken.end()};
+    }
+
     std::size_t mark() const override { return transaction_.mark(); }
     void rollBack(std::size_t mark) override { transaction_.rollBack(mark); }
     Status commit(const MayWait& mayWait) override { return transaction_.commit(mayWait); }
@@ -155,7 +164,7 @@ private:
     struct OpenView {
         std::shared_ptr<JobViews> job;
         sql::Output shape;
-        MayWait mayWait = {};  // also fails if the job is dropped or keeps failing
+        MayWait mayWait = {};  // also fails if the job is dropped or failing
     };
 
     template <class Run>
@@ -210,15 +219,19 @@ private:
         if (!open.job)
             return Error{Errc::kUnavailable, title + " does not run"}.withAdvice(
                 job.since == 0 ? "COMMIT first" : "repeat the statement");
-        open.mayWait = [this, &mayWait, id = job.generation,
-                        began = std::chrono::steady_clock::now()]() -> Status {
+        open.mayWait = [this, &mayWait, id = job.generation]() -> Status {
             FS_TRY_STATUS(checkExists(id, mayWait));
-            const Nanos waited = std::chrono::steady_clock::now() - began;
-            const std::string problem =
-                waited > kFailingJobAwaited / 2 ? cluster_.problemOf(id) : "";
-            if (waited < kFailingJobAwaited || problem.empty()) return mayWait();
-            return Error{Errc::kUnavailable, "its job does not run: " + problem};
+            const CatalogEntry now = cluster_.lastStateOf(id);
+            if (now.state != nameOf(PartitionState::kFailing)) return mayWait();
+            return Error{Errc::kUnavailable, "its job is failing: " + now.problem};
         };
+        const CatalogEntry now = cluster_.lastStateOf(job.generation);
+        if (!now.problem.empty() || now.lagMs > kNoticedLagMs)
+            notices_.insert(
+                title + " is not current: "
+                + (!now.problem.empty()
+                       ? now.problem
+                       : "its job is " + std::to_string(now.lagMs / 1000) + " s behind"));
         std::vector<std::uint64_t> messages = job.backfill;
         for (std::size_t i = 0; i < messages.size(); ++i)
             messages[i] = std::max(messages[i], transaction_.writtenEnd(job.streams[i]));
@@ -233,14 +246,16 @@ private:
     const bool isOperator_;
     Transaction transaction_;
     Seen seen_;
+    std::set<std::string> notices_;
 };
 
 }  // namespace
 
 std::unique_ptr<pg::ChangeSession> makeCatalogSession(ClusterCatalog& cluster, ViewStore& deployed,
-                                                      pg::QueryMemory& memory, bool isOperator)
+                                                      pg::QueryMemory& memory,
+                                                      const std::string& operatorName)
 {
-    return std::make_unique<CatalogSession>(cluster, deployed, memory, isOperator);
+    return std::make_unique<CatalogSession>(cluster, deployed, memory, operatorName);
 }
 
 }  // namespace foreshard::catalog

@@ -6,6 +6,7 @@ namespace foreshard::catalog {
 
 // Borrows the first three.
 std::unique_ptr<pg::ChangeSession> makeCatalogSession(ClusterCatalog& cluster, ViewStore& deployed,
-                                                      pg::QueryMemory& memory, bool isOperator);
+                                                      pg::QueryMemory& memory,
+                                                      const std::string& operatorName);
 
 }  // namespace foreshard::catalog

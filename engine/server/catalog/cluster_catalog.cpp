@@ -29,11 +29,10 @@ void ClusterCatalog::showCatalog(SharedJobCatalog catalog)
     changed_.notify_all();
 }
 
-void ClusterCatalog::showJobs(std::uint64_t listing, std::vector<JobState> jobs)
+void ClusterCatalog::showJobs(std::uint64_t listing, std::vector<CatalogEntry> jobs)
 {
     const Lock lock(mutex_);
-    if (listing < listing_ || listing > listingsAsked_) return;
-    listing_ = listing;
+    if (listing <= listingsAsked_) listing_ = std::max(listing_, listing);
     jobs_ = std::move(jobs);
     changed_.notify_all();
 }
@@ -48,9 +47,9 @@ void ClusterCatalog::receive(std::uint64_t generation, std::uint32_t partition,
 
 std::unique_ptr<pg::ChangeSession> ClusterCatalog::openSession(ViewStore& deployed,
                                                                pg::QueryMemory& memory,
-                                                               bool isOperator)
+                                                               const std::string& operatorName)
 {
-    return makeCatalogSession(*this, deployed, memory, isOperator);
+    return makeCatalogSession(*this, deployed, memory, operatorName);
 }
 
 bool ClusterCatalog::hasDeployedJob()
@@ -78,21 +77,15 @@ Status ClusterCatalog::checkFormat()
         "upgrade all of its machines");
 }
 
-Status ClusterCatalog::commit(const CatalogEdit& edit, const MayWait& mayWait)
+Status ClusterCatalog::commit(const CatalogEdit& edit, const std::string& actor,
+                              const MayWait& mayWait)
 {
     const std::uint64_t change = SystemRandom().next();
     while (true) {
         FS_TRY(const SharedJobCatalog base, current(mayWait));
-        if (std::ranges::count(base->changes, change) > 0) return {};
-        JobCatalog draft = *base;
-        FS_TRY_STATUS(edit(draft));
-        draft.advance(change);
-        Bytes encoded = encodeCatalog(std::move(draft));
-        if (encoded.size() > JobCatalog::kBytesMax)
-            return Error{Errc::kBusy, "the catalog would have more than "
-                                          + std::to_string(JobCatalog::kBytesMax) + " bytes"}
-                .withAdvice("drop some objects first");
-        host_.order({.draft = std::move(encoded)});
+        FS_TRY(Bytes encoded, draftOfChange(*base, change, edit));
+        if (encoded.empty()) return {};
+        host_.order({.draft = std::move(encoded), .actor = actor});
         Lock lock(mutex_);
         if (!changed_.wait_for(lock, kAskLeaderAgainAfter, [&] { return catalog_ != base; }))
             FS_TRY_STATUS(
@@ -100,7 +93,7 @@ Status ClusterCatalog::commit(const CatalogEdit& edit, const MayWait& mayWait)
     }
 }
 
-Result<std::vector<JobState>> ClusterCatalog::jobs(const MayWait& mayWait)
+Result<std::vector<CatalogEntry>> ClusterCatalog::jobs(const MayWait& mayWait)
 {
     Lock lock(mutex_);
     const std::uint64_t wanted = ++listingsAsked_;
@@ -112,12 +105,11 @@ Result<std::vector<JobState>> ClusterCatalog::jobs(const MayWait& mayWait)
     return jobs_;
 }
 
-std::string ClusterCatalog::problemOf(std::uint64_t generation)
+CatalogEntry ClusterCatalog::lastStateOf(std::uint64_t generation)
 {
     const Lock lock(mutex_);
-    host_.order({.listing = ++listingsAsked_});
-    const auto found = std::ranges::find(jobs_, generation, &JobState::generation);
-    return found == jobs_.end() ? "" : found->problem;
+    const auto found = std::ranges::find(jobs_, generation, &CatalogEntry::generation);
+    return found == jobs_.end() ? CatalogEntry() : *found;
 }
 
 Result<std::shared_ptr<TableStreams>> ClusterCatalog::streams()

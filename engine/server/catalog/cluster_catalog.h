@@ -10,8 +10,6 @@
 
 namespace foreshard::catalog {
 
-using CatalogEdit = std::function<Status(JobCatalog&)>;
-
 class ClusterCatalog final : public pg::CatalogAccess {
 public:
     // Only `prepare` may block.
@@ -29,11 +27,11 @@ public:
     // From the machine. These never block.
     void showRoster(const Roster& roster);
     void showCatalog(SharedJobCatalog catalog);
-    void showJobs(std::uint64_t listing, std::vector<JobState> jobs);
+    void showJobs(std::uint64_t listing, std::vector<CatalogEntry> jobs);
     void receive(std::uint64_t generation, std::uint32_t partition, const SharedBytes& message);
 
     std::unique_ptr<pg::ChangeSession> openSession(ViewStore& deployed, pg::QueryMemory& memory,
-                                                   bool isOperator) override;
+                                                   const std::string& operatorName) override;
 
     const Host& host() const { return host_; }
     bool hasDeployedJob();
@@ -42,11 +40,11 @@ public:
     Status checkFormat();
     // Applies the edit to the newest version, again if another one is committed first. After a
     // timeout, the edit may still be committed.
-    Status commit(const CatalogEdit& edit, const MayWait& mayWait);
+    Status commit(const CatalogEdit& edit, const std::string& actor, const MayWait& mayWait);
     // As the leader sees them after the call.
-    Result<std::vector<JobState>> jobs(const MayWait& mayWait);
-    // As last heard; empty if there is none. Also asks for news.
-    std::string problemOf(std::uint64_t generation);
+    Result<std::vector<CatalogEntry>> jobs(const MayWait& mayWait);
+    // As last heard; empty if the job is unknown.
+    CatalogEntry lastStateOf(std::uint64_t generation);
 
     Result<std::shared_ptr<TableStreams>> streams();
     // REQUIRES: the table has a stream, which need not exist yet.
@@ -64,7 +62,7 @@ private:
     SharedJobCatalog catalog_;  // null until a leader has answered
     std::uint64_t listingsAsked_ = 0;
     std::uint64_t listing_ = 0;  // of jobs_
-    std::vector<JobState> jobs_;
+    std::vector<CatalogEntry> jobs_;
     std::shared_ptr<TableStreams> streams_;
     std::map<std::uint64_t, std::shared_ptr<PushedTable>> tables_;  // by stream
     std::map<std::uint64_t, std::shared_ptr<JobViews>> views_;      // by generation

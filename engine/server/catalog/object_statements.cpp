@@ -74,7 +74,7 @@ Status setTextRows(pg::Cursor& cursor, const std::vector<std::string>& names,
 {
     sql::Fields columns;
     for (const std::string& name : names) {
-        const bool isCount = name == "partitions" || name.ends_with("records");
+        const bool isCount = name == "partitions" || name == "lag_ms" || name.ends_with("records");
         columns.push_back({name, {isCount ? sql::TypeKind::kBigint : sql::TypeKind::kText}});
     }
     return cursor.setRows(columns, pg::pagesOfTexts(columns, rows));
@@ -82,20 +82,23 @@ Status setTextRows(pg::Cursor& cursor, const std::vector<std::string>& names,
 
 Status showJobs(const StatementScope& scope, pg::Cursor& cursor)
 {
-    FS_TRY(const std::vector<JobState> states, scope.cluster.jobs(scope.context.mayWait));
+    FS_TRY(const std::vector<CatalogEntry> states, scope.cluster.jobs(scope.context.mayWait));
     pg::TextRows rows;
     for (const CatalogObject& object : scope.catalog.objects) {
         if (object.job.generation == 0) continue;
-        const auto found = std::ranges::find(states, object.job.generation, &JobState::generation);
-        const JobState job = found != states.end() ? *found : JobState{.state = "starting"};
+        const auto found =
+            std::ranges::find(states, object.job.generation, &CatalogEntry::generation);
+        const CatalogEntry job =
+            found != states.end() ? *found : CatalogEntry{.name = {}, .state = "starting"};
         rows.push_back({scope.catalog.fullName(object), nameOf(object.kind), job.state,
-                        std::to_string(object.job.partitions), job.machines,
-                        std::to_string(job.records), std::to_string(job.lagRecords), job.problem});
+                        std::to_string(object.job.partitions), sql::planner::listText(job.machines),
+                        std::to_string(job.records), std::to_string(job.lagRecords),
+                        std::to_string(job.lagMs), job.problem});
     }
-    return setTextRows(
-        cursor,
-        {"name", "kind", "state", "partitions", "machines", "records", "lag_records", "problem"},
-        rows);
+    return setTextRows(cursor,
+                       {"name", "kind", "state", "partitions", "machines", "records", "lag_records",
+                        "lag_ms", "problem"},
+                       rows);
 }
 
 Status showObjects(const JobCatalog& catalog, pg::Cursor& cursor)

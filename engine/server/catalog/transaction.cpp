@@ -169,7 +169,7 @@ Status Transaction::storeCatalog(const MayWait& mayWait)
         return {};
     };
     const auto isEdit = [](const Step& step) { return step.edit != nullptr; };
-    return std::ranges::any_of(steps_, isEdit) ? cluster_.commit(edit, mayWait) : Status{};
+    return std::ranges::any_of(steps_, isEdit) ? cluster_.commit(edit, actor_, mayWait) : Status{};
 }
 
 Status Transaction::commit(const MayWait& mayWait)

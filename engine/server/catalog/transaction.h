@@ -7,9 +7,9 @@ namespace foreshard::catalog {
 
 class Transaction {
 public:
-    // Borrows both.
-    Transaction(ClusterCatalog& cluster, pg::QueryMemory& memory)
-        : cluster_(cluster), reservation_(memory)
+    // Borrows the first two. `actor` is for the audit log.
+    Transaction(ClusterCatalog& cluster, pg::QueryMemory& memory, std::string actor)
+        : cluster_(cluster), actor_(std::move(actor)), reservation_(memory)
     {
     }
 
@@ -54,6 +54,7 @@ private:
     Status storeCatalog(const MayWait& mayWait);
 
     ClusterCatalog& cluster_;
+    std::string actor_;
     pg::Cursor reservation_;
     std::vector<Step> steps_;
     std::map<std::uint64_t, OwnRows> rows_;  // by stream

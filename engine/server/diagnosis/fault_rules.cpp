@@ -151,6 +151,25 @@ void addMachineFaults(const ClusterSnapshot& status, Symptoms& all)
         }
 }
 
+void addStoppedJobs(const ClusterSnapshot& status, Symptoms& all)
+{
+    const auto isDown = [](const CatalogEntry& one) {
+        return one.hasJob() && (!one.runs() || !one.problem.empty());
+    };
+    const auto first = std::ranges::find_if(status.catalog, isDown);
+    if (first == status.catalog.end()) return;
+    const std::ptrdiff_t others = std::ranges::count_if(status.catalog, isDown) - 1;
+    all.push_back(
+        {{.code = finding::kJobDown,
+          .severity = kError,
+          .text = first->kind + ' ' + shown(first->name)
+                  + (others > 0 ? " and " + std::to_string(others) + " more jobs" : "") + ": "
+                  + (first->problem.empty() ? first->state : shown(first->problem)),
+          .advice = "list the jobs with `ctl jobs`, and use `ctl --job NAME events`"},
+         kRestartLastsMs,
+         false});
+}
+
 void addStoppedShards(const ClusterSnapshot& status, Symptoms& all)
 {
     const auto stopped = std::ranges::find_if(status.partitions, [](const PartitionSnapshot& one) {
@@ -323,6 +342,7 @@ Symptoms faultsOf(const ClusterSnapshot& status)
     addConnectorFaults(status, all);
     addMachineFaults(status, all);
     if (status.job.phase != JobPhase::kNoJob) addStoppedShards(status, all);
+    addStoppedJobs(status, all);
     return all;
 }
 

@@ -221,6 +221,17 @@ void addPartition(Families& out, const PartitionSnapshot& one)
             !one.problem.empty(), labels);
 }
 
+void addCatalogJob(Families& out, const CatalogEntry& one)
+{
+    const Labels labels = {{"name", labelOf(one.name)}};
+    out.add("foreshard_job_up", "1 while the job of a view or sink runs without a problem.",
+            one.runs() && one.problem.empty(), labels);
+    out.add("foreshard_job_applied_records", "Records that the job has applied.", one.records,
+            labels);
+    out.add("foreshard_job_lag_seconds", "Age of the oldest record that its results lack.",
+            seconds(static_cast<std::int64_t>(one.lagMs)), labels);
+}
+
 void addOperator(Families& out, const OperatorSnapshot& one)
 {
     const Labels labels = {{"operator", labelOf(one.name)}};
@@ -399,6 +410,8 @@ std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snap
     out.add("foreshard_raft_has_leader", "1 while the control log has a leader.", snapshot.seq > 0);
     for (const PartitionSnapshot& partition : snapshot.partitions)
         addPartition(out, partition);
+    for (const CatalogEntry& entry : snapshot.catalog)
+        if (entry.hasJob()) addCatalogJob(out, entry);
     if (snapshot.diagnosis.isKnown()) addDiagnosis(out, snapshot);
     // Until the edge has reported to a new control its figures are zeros, and no box is that small.
     if (snapshot.boxBytes == 0) return out.text();

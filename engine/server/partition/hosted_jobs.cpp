@@ -275,7 +275,7 @@ void HostedJobs::deleteStorage(const DroppedStorage& storage)
                               [&id](const auto& one) { return idOfStorage(one) == id; });
                 return Status{};
             },
-            mayWait);
+            {}, mayWait);
     if (!status.ok())
         options_.log(LogLevel::kWarning,
                      "machine: the storage of a dropped object is not deleted yet: "

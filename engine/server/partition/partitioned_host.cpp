@@ -139,7 +139,7 @@ private:
         FS_TRY(services_.producers,
                openProducerRelay(options_, now_, words, *wires_, machine_->services()));
         if (now_.self.is(MachineRole::kNode) && !rules().usesMachineFolder)
-            cleaner_.emplace(options_, now_, *env_, workers_);
+            services_.cleaner.emplace(options_, now_, *env_, workers_);
         options_.log(LogLevel::kInfo,
                      {LogTopic::kMachine,
                       "machine: " + now_.self.name + " has roles " + rolesText(now_.self.roles)});
@@ -349,8 +349,8 @@ private:
     std::optional<HostedJobs> jobs_;  // of a partitioned cluster
     std::optional<PartitionMachine> machine_;
     std::unique_ptr<Repairs> repairs_;
-    std::optional<FolderCleaner> cleaner_;
     struct {
+        std::optional<FolderCleaner> cleaner;
         std::optional<MachineAlerts> alerts;
         std::optional<MachineForecasts> forecasts;
         std::shared_ptr<void> drills;

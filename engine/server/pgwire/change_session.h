@@ -22,6 +22,8 @@ public:
     virtual Result<SharedCatalog> catalog(const MayWait& mayWait) = 0;
     // SHOW JOBS, SHOW OBJECTS or SHOW CREATE.
     virtual Status show(const Tokens& statement, const ChangeContext& context, Cursor& rows) = 0;
+    // Those of the views that were read since the last call.
+    virtual std::vector<std::string> takeNotices() = 0;
     // A query in which the statement's parameters have the same types.
     virtual Result<Tokens> queryOf(const Tokens& statement, const ChangeContext& context) = 0;
     // Those that the input fills.
@@ -42,9 +44,9 @@ public:
 class CatalogAccess {
 public:
     virtual ~CatalogAccess() = default;
-    // `deployed` and `memory` outlive the session.
+    // `deployed` and `memory` outlive the session. The name is empty for a read-only login.
     virtual std::unique_ptr<ChangeSession> openSession(ViewStore& deployed, QueryMemory& memory,
-                                                       bool isOperator) = 0;
+                                                       const std::string& operatorName) = 0;
 };
 
 }  // namespace foreshard::pg

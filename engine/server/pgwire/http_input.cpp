@@ -206,7 +206,8 @@ private:
                 "repeat it with the same Idempotency-Key");
         };
         FS_TRY(const Settings settings, Settings::of(values, true));
-        const auto session = catalog_.load()->openSession(*deployed_, options_.memory, true);
+        const auto session =
+            catalog_.load()->openSession(*deployed_, options_.memory, values.at("user"));
         return Commands({*session, options_.memory, mayWait, mayWait, session.get(), true},
                         settings)
             .push(input, body);

@@ -251,7 +251,9 @@ private:
         FS_TRY(const Settings settings, Settings::of(startup.parameters, isOperator));
         wire.send('K', connection.cancelKey);
         const std::unique_ptr<ChangeSession> changes =
-            catalog_ != nullptr ? catalog_->openSession(*replicas_, memory_, isOperator) : nullptr;
+            catalog_ != nullptr ? catalog_->openSession(
+                *replicas_, memory_, isOperator ? startup.parameters["user"] : "")
+                                : nullptr;
         ViewStore& store = changes ? static_cast<ViewStore&>(*changes) : *replicas_;
         return runSession(
             {channel, wire, store, memory_, connection.isCancelled,

@@ -6,6 +6,7 @@
 #include "engine/server/pgwire/prepare_query.h"
 
 #include <algorithm>
+#include <chrono>
 #include <sstream>
 
 namespace foreshard::pg {
@@ -103,6 +104,15 @@ TextRows freshnessRows(const Catalog& catalog, const std::vector<ClusterSnapshot
     return rows;
 }
 
+void addFreshnessOfJobs(const std::vector<CatalogEntry>& jobs, TextRows& rows)
+{
+    const WallMillis nowMs = std::chrono::system_clock::now().time_since_epoch() / 1ms;
+    for (const CatalogEntry& job : jobs)
+        if (job.kind == "materialized view")
+            rows.push_back({job.name, job.state, to_string(job.lagMs), to_string(job.lagRecords),
+                            job.problem, sql::isoTimestamp(nowMs, {sql::TypeKind::kTimestamp})});
+}
+
 Result<TextRows> diagnosisRows(bool ofIncidents, ViewStore& store, const MayWait& mayWait)
 {
     Diagnosis diagnosis = store.clusterDiagnosis();
@@ -150,7 +160,11 @@ Result<sql::RowPages> readSystemTable(const sql::Output& table, const Catalog& c
         FS_TRY(rows, diagnosisRows(table.name.ends_with("incidents"), store, mayWait));
     } else if (!table.name.empty()) {
         FS_TRY(const auto partitions, store.status(mayWait));
-        if (table.name.ends_with("freshness")) rows = freshnessRows(catalog, partitions);
+        if (table.name.ends_with("freshness")) {
+            FS_TRY(const std::vector<CatalogEntry> jobs, store.catalogJobs(mayWait));
+            rows = freshnessRows(catalog, partitions);
+            addFreshnessOfJobs(jobs, rows);
+        }
         for (std::size_t i = 0; i < partitions.size(); ++i)
             addStatusRows(table.name, to_string(i), partitions[i], rows);
     }

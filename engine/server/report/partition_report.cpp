@@ -4,6 +4,7 @@
 #include "engine/common/model/scaling/failover_times.h"
 #include "engine/common/model/scaling/recovery_target.h"
 #include "engine/server/report/capacity_report.h"
+#include "engine/server/report/catalog_report.h"
 #include "engine/server/report/diagnosis_report.h"
 #include "engine/server/report/machine_report.h"
 #include "engine/server/report/report_json.h"
@@ -122,7 +123,8 @@ std::string partitionedStatusText(const ClusterSnapshot& snapshot)
                                   + capacitySummary(snapshot.capacity);
     return summaryLine(snapshot) + diagnosisLines(snapshot) + forecasts + "\n\n"
            + machinesTable(snapshot) + replicationLine(snapshot) + recoveryLines(snapshot)
-           + line("balancing: %s\n\n", nameOf(snapshot.balance)) + partitionLines(snapshot);
+           + line("balancing: %s\n\n", nameOf(snapshot.balance)) + partitionLines(snapshot)
+           + (snapshot.jobName.empty() ? catalogJobLines(snapshot) : "");
 }
 
 }  // namespace foreshard

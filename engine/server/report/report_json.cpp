@@ -15,6 +15,7 @@
 #include "engine/common/model/version_skew.h"
 #include "engine/server/report/diagnosis_report.h"
 #include "engine/server/report/shard_tables.h"
+#include "engine/server/report/catalog_report.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -277,6 +278,7 @@ Json fullJson(const ClusterSnapshot& s)
         json["nodes"].push_back(nodeJson(node));
     json["machines"] = machinesJson(s);
     json["partitions"] = partitionsJson(s);
+    json["jobs"] = catalogJobsJson(s);
     if (!s.machines.empty()) json["milestones"] = milestonesJson(s);
     json["protocol"] = protocolMeant(s.protocol);
     json["raft"] = raftJson(s.raft);
@@ -444,6 +446,10 @@ std::string statusPartText(const ClusterSnapshot& s, const std::string& part)
     if (part == "shards") return shardLines(s);
     if (part == "nodes") return nodeLines(s);
     if (part == "partitions") return partitionLines(s);
+    if (part == "jobs")
+        return catalogSummary(s).empty() 
+                   ? "no materialized view or sink was created with SQL\n"
+                   : catalogJobLines(s);
     if (part == "raft") return raftLines(s);
     if (part == "checkpoints") return checkpointLines(s);
     if (part == "savepoints") return savepointLines(s);
@@ -467,6 +473,7 @@ std::string summaryLine(const ClusterSnapshot& s)
     const std::string p99 = latency.max == 0
                                 ? "not measured"
                                 : line("%.1f ms", static_cast<double>(latency.p99) / 1000.0);
+    if (s.job.phase == JobPhase::kNoJob && !catalogSummary(s).empty()) return catalogSummary(s);
     if (s.job.phase == JobPhase::kNoJob) return "no job yet: use the console or `ctl job deploy`";
     std::string state = s.job.phase == JobPhase::kStopped ? "stopped" : nameOf(s.state);
     const auto down = std::ranges::count_if(s.partitions, [](const PartitionSnapshot& one) {

@@ -34,6 +34,11 @@ public:
                                           const MayWait& mayWait) = 0;
     // By partition.
     virtual Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) = 0;
+    // Of a cluster's catalog, as its leader sees them.
+    virtual Result<std::vector<CatalogEntry>> catalogJobs(const MayWait& /*mayWait*/)
+    {
+        return std::vector<CatalogEntry>();
+    }
     // That of a cluster; unknown for one process, whose status has it. Never blocks.
     virtual Diagnosis clusterDiagnosis() { return {}; }
 };

@@ -132,8 +132,7 @@ Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& op
       machines_(env.strand, options, [this](Effects effects) { perform(std::move(effects)); }),
       running_(kCoordinatorTick),
       began_(env.strand.now()),
-      snapshotSeq_(options.member->term() << kSeqBitsPerTerm),
-      eventSeq_(snapshotSeq_)
+      seqs_{options.member->term() << kSeqBitsPerTerm, options.member->term() << kSeqBitsPerTerm}
 {
 }
 
@@ -457,9 +456,9 @@ void Coordinator::record(const HistoryEvent& event)
     const std::string text =
         printable(event.text.substr(0, kEventBytesMax)
                   + (event.actor.empty() ? "" : ", requested by " + event.actor));
-    events_.push({++eventSeq_, event.wallMs, event.severity, event.kind, text, event.code});
+    events_.push({++seqs_.event, event.wallMs, event.severity, event.kind, text, event.code});
     for (const auto& service : services_.all)
-        service->noted(eventSeq_, event);
+        service->noted(seqs_.event, event);
     const bool info = event.severity == EventSeverity::kInfo;
     logEvent(options_.log, info ? LogLevel::kInfo : LogLevel::kWarning, event.kind, text);
 }
@@ -476,7 +475,7 @@ std::optional<ClusterSnapshot> Coordinator::snapshot()
 {
     if (!hasStatus()) return std::nullopt;
     ClusterSnapshot all = view_.snapshot();
-    all.seq = ++snapshotSeq_;
+    all.seq = ++seqs_.snapshot;
     all.wallMs = env_.strand.wallNow();
     all.uptimeSeconds = toSeconds(env_.strand.now() - began_);
     all.dataDirectory = nameOfScope(scope_, roster());

@@ -80,8 +80,10 @@ private:
     Instant began_;
     Nanos settledAt_{0};  // when no version of the table was waiting for its commit
     std::uint64_t ticks_ = 0;
-    std::uint64_t snapshotSeq_;
-    std::uint64_t eventSeq_;
+    struct {
+        std::uint64_t snapshot;
+        std::uint64_t event;
+    } seqs_;
     struct {
         std::uint64_t count = 0;
         Instant nextEvent;

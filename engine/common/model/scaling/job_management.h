@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace foreshard {
 
@@ -66,6 +67,25 @@ struct JobTask {
     WallMillis endedMs = 0;
     bool needsPartial = false;  // it has failed only because `acceptPartial` was not set
     friend bool operator==(const JobTask&, const JobTask&) = default;
+};
+
+// An object that a statement has created, and the health of its job.
+struct CatalogEntry {
+    std::string name;  // with its schema, unless that is public
+    std::string kind = {};
+    std::vector<std::string> reads = {};
+    std::uint64_t generation = 0;  // 0: it has no job, and the rest is not set
+    std::string state = {};        // that of its first partition that does not run, or "running"
+    std::vector<std::string> machines = {};  // by partition; empty while one is unassigned
+    std::uint64_t records = 0;
+    std::uint64_t recordsPerSecond = 0;
+    std::uint64_t lagRecords = 0;
+    std::uint64_t lagMs = 0;
+    std::string problem = {};
+
+    bool hasJob() const { return generation != 0; }
+    bool runs() const { return state == "running" || state == "done" || state == "moving"; }
+    friend bool operator==(const CatalogEntry&, const CatalogEntry&) = default;
 };
 
 struct JobSnapshot {

@@ -285,7 +285,10 @@ bool RoundCore::close()
     return changed;
 }
 
-std::uint64_t RoundCore::ended() const { return oldestEnded(rules_, stages_, started_); }
+std::pair<std::uint64_t, std::uint64_t> RoundCore::neededAndEnded() const
+{
+    return {needed_, oldestEnded(rules_, stages_, started_)};
+}
 
 bool RoundCore::isIdle() const
 {

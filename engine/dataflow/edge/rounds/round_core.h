@@ -63,8 +63,7 @@ public:
     // end of a round, so outputs from before the start wait for more input.
     bool awaitsInput() const { return !progress_.rounds.mayEndRound() && !pace_.hasStartedRound(); }
     // The newest round that has frames, and the newest one that all stages have ended.
-    std::uint64_t needed() const { return needed_; }
-    std::uint64_t ended() const;
+    std::pair<std::uint64_t, std::uint64_t> neededAndEnded() const;
     // Where the outputs' next rounds end at the earliest.
     std::vector<OutputRound> pending() const;
 

@@ -492,7 +492,8 @@ void StageDriver::closeTick(EdgeReport& report)
     sendToSink(rounds_.commits(), context_.env.network);
     report.stages = progress_.stages;
     report.awaitsInput = rounds_.awaitsInput();
-    tables_.settle(progress_, rounds_.needed(), rounds_.ended(), confirmedN);
+    const auto [needed, ended] = rounds_.neededAndEnded();
+    tables_.settle(progress_, needed, ended, confirmedN);
     report.source.tables = tables_.measure(context_.env.strand.now(), progress_.tables);
     if (shuffles_) shuffles_->describe(report.source, finished_);
     for (EdgeShardReport& shard : report.shards)

@@ -56,6 +56,7 @@ struct WorkerScript {
     std::uint64_t sinkRows = 0;
     std::function<void(HistoryEntry)> onHistory;
     std::vector<MakeCoordinatorService> services;
+    std::function<void(char machine, PartitionMachine::Options&)> adjustOptions;
     std::uint32_t awaitedMachines = 0;
     int starts = 0;
 };
@@ -68,13 +69,7 @@ struct ScriptedMachine final : Network, PartitionWorkers {
           script(shared),
           process(world.startProcess(self.name, {&disk})),
           outer(world.env(world.strand(process, self.name))),
-          machine(env,
-                  {.self = self,
-                   .roster = roster,
-                   .onHistory = shared.onHistory,
-                   .services = shared.services,
-                   .awaitedMachines = shared.awaitedMachines},
-                  *this)
+          machine(env, machineOptions(roster), *this)
     {
         FS_CHECK(machine.start().ok());
         report();
@@ -87,6 +82,17 @@ struct ScriptedMachine final : Network, PartitionWorkers {
         options.onLead = [this](bool leads) { machine.lead(leads); };
         log = ControlMember::open(machine.env(), options).value();
         keeper = &machine.attach(*log, &log->raft());
+    }
+
+    PartitionMachine::Options machineOptions(const Roster& roster) const
+    {
+        PartitionMachine::Options made{.self = self,
+                                       .roster = roster,
+                                       .onHistory = script.onHistory,
+                                       .services = script.services,
+                                       .awaitedMachines = script.awaitedMachines};
+        if (script.adjustOptions) script.adjustOptions(name, made);
+        return made;
     }
 
     Status open(const std::string& door, Strand& strand, Handler handler) override

@@ -43,7 +43,7 @@ inline constexpr std::size_t kMembers =
 template <>
 inline constexpr std::size_t kMembers<ShardTick> = 11;
 template <>
-inline constexpr std::size_t kMembers<Command> = 8;
+inline constexpr std::size_t kMembers<Command> = 9;
 template <>
 inline constexpr std::size_t kMembers<ClusterSnapshot> = countMembers<ClusterSnapshotFields>();
 // The two members of `backfill` are described one by one.
