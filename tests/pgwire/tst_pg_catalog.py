@@ -6,7 +6,7 @@ import unittest
 
 from catalog_cluster import CatalogTest
 from postgres import BIN, Postgres
-from serving import PASSWORD, ServingTest
+from serving import PASSWORD, ServingTest, conninfo
 
 COLUMNS = """id BIGINT, small SMALLINT, name VARCHAR(12), code CHAR(3), total DECIMAL(9, 2),
     ratio REAL, at TIMESTAMP(3), day DATE, tags TEXT[], extra JSONB"""
@@ -112,6 +112,27 @@ class Catalog(ServingTest):
         for command in "dp du df+ dT dn+ dx di dm db ds dD dE dy ddp dRp l+".split():
             with self.subTest(command):
                 self.assertNotIn("ERROR", self.psql("\\" + command))
+
+    def test_a_view_shows_its_query(self):
+        self.append("orders.jsonl", ROW)
+        self.serve("""CREATE TABLE orders (id BIGINT) WITH (path = 'orders.jsonl');
+            CREATE MATERIALIZED VIEW Ids (n) AS SELECT (id) -- the key
+                FROM orders; SELECT count(*) FROM orders""")
+        self.assertEqual(self.rows("SELECT definition FROM pg_views ORDER BY viewname"),
+                         [(" SELECT (id)\n    FROM orders;",), (" SELECT count(*) FROM orders;",)])
+
+    def test_pg_dump_writes_the_views(self):
+        for dialect in "", "SET dialect = 'postgresql';":
+            with self.subTest(dialect):
+                self.setUp()
+                self.serve_orders(dialect)
+                dump = subprocess.check_output([BIN / "pg_dump", "-sO", conninfo(self.port)],
+                                               text=True)
+                self.assertEqual(
+                    [line for line in dump.splitlines()
+                     if line and not line.startswith(("--", "SET ", "SELECT pg_", "\\"))],
+                    ['CREATE VIEW public."Names" AS', " SELECT name FROM orders;",
+                     "CREATE VIEW public.sales AS", " SELECT * FROM orders;"])
 
     def test_postgres_fdw_imports_and_reads(self):
         self.serve_orders()

@@ -39,12 +39,14 @@ Catalog catalogOfViews(const std::vector<sql::Output>& views)
 {
     Catalog catalog{{{kPublicSchema, "public"}}};
     for (const sql::Output& view : views)
-        catalog.relations.push_back({.oid = kFirstUserOid + std::ssize(catalog.relations),
-                                     .name = view.name,
-                                     .kind = RelationKind::kView,
-                                     .columns = view.columns,
-                                     .primaryKey = view.primaryKey,
-                                     .storedAs = view.name});
+        catalog.relations.push_back(
+            {.oid = kFirstUserOid + std::ssize(catalog.relations),
+             .name = view.name,
+             .kind = RelationKind::kView,
+             .columns = view.columns,
+             .primaryKey = view.primaryKey,
+             .definition = view.options.contains("query") ? view.options.at("query") : "",
+             .storedAs = view.name});
     return catalog;
 }
 

@@ -6,6 +6,7 @@
 #include "engine/common/wire/envelope.h"
 #include "engine/job/archive/results.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/server/views/view_definitions.h"
 #include "engine/server/views/view_follower.h"
 #include "engine/server/views/view_messages.h"
 
@@ -154,6 +155,7 @@ private:
         if (!job->description().storedPlan.empty()) {
             FS_TRY(plan_, sql::decodePlan(job->description().storedPlan));
         }
+        definitions_ = encodeViewDefinitions(viewDefinitionsIn(plan_.text));
         job_ = std::move(job);
         return {};
     }
@@ -167,6 +169,7 @@ private:
             message.number = static_cast<std::uint64_t>(plan_.dialect);
             for (const auto& view : views_)
                 message.body += view.first;
+            message.body += definitions_;
         }
         reply(encodeViewMessage(message));
     }
@@ -262,6 +265,7 @@ private:
     std::unique_ptr<CompiledJob> job_;
     sql::Plan plan_;
     std::map<Bytes, const JobResult*> views_;  // by encodeView()
+    Bytes definitions_;
     std::map<const JobResult*, Followed> followed_;
     StrandThread strand_{"fs-view-feed"};
 };

@@ -2,12 +2,15 @@
 
 #include "engine/common/wire/varint.h"
 #include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/sql/problem.h"
 
 namespace foreshard {
 namespace {
 
 constexpr std::uint64_t kViewProtocol = 1;
 constexpr std::uint8_t kDetailedType = 255;  // in place of a kind
+// Not a valid view, so older readers stop here.
+constexpr BytesView kDefinitionsMark{"\0\0\1\0", 4};
 
 void appendViewName(Bytes& out, const std::string& name)
 {
@@ -96,6 +99,16 @@ Bytes encodeView(const sql::Output& view)
     return out;
 }
 
+Bytes encodeViewDefinitions(const sql::Options& definitions)
+{
+    Bytes out(kDefinitionsMark);
+    for (const auto& [name, query] : definitions) {
+        appendViewName(out, name);
+        appendViewName(out, query);
+    }
+    return out;
+}
+
 std::vector<sql::Output> decodeViews(BytesView bytes)
 {
     std::vector<sql::Output> views;
@@ -103,6 +116,13 @@ std::vector<sql::Output> decodeViews(BytesView bytes)
     while (takeView(reader, views.emplace_back())) {
     }
     views.pop_back();
+    while (reader.ok()) {
+        const BytesView name = reader.takeBytes(takeVarint(reader));
+        const BytesView query = reader.takeBytes(takeVarint(reader));
+        for (sql::Output& view : views)
+            if (reader.ok() && sql::planner::sameName(view.name, name))
+                view.options["query"] = query;
+    }
     return views;
 }
 

@@ -29,7 +29,9 @@ std::optional<ViewMessage> decodeViewMessage(BytesView bytes);
 
 // The name, columns, key and order. Equal bytes identify a view.
 Bytes encodeView(const sql::Output& view);
-// Reads concatenated views, up to the first invalid one.
+// Follows the last view. Takes the result of viewDefinitionsIn().
+Bytes encodeViewDefinitions(const sql::Options& definitions);
+// Reads concatenated views, up to the first invalid one. A definition becomes the option "query".
 std::vector<sql::Output> decodeViews(BytesView bytes);
 
 }  // namespace foreshard

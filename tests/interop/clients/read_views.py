@@ -21,7 +21,9 @@ def reflect(url, driver):
           inspector.get_sequence_names(), inspector.get_enums(), inspector.get_domains(),
           inspector.has_table("sales"), inspector.has_table("none"), inspector.has_schema("public"),
           inspector.get_indexes("sales"), inspector.get_foreign_keys("sales"))
-    print(inspector.get_pk_constraint("sales"), inspector.get_unique_constraints("sales"))
+    print(inspector.get_pk_constraint("sales"), inspector.get_unique_constraints("sales"),
+          "SELECT customer," in inspector.get_view_definition("spent").replace("orders.", "")
+          .replace("sales.", ""))
     metadata = sqlalchemy.MetaData()
     metadata.reflect(engine, views=True)
     for name, table in sorted(metadata.tables.items()):
