@@ -24,8 +24,8 @@ VIEWS = """
         SELECT customer, count(*) AS orders, sum(total) AS total FROM orders GROUP BY customer"""
 
 
-def python_with_clients():
-    requirements = CLIENTS / "requirements.txt"
+def python_with_clients(name="requirements.txt"):
+    requirements = CLIENTS / name
 
     def install(folder):
         run_tool(sys.executable, "-m", "venv", folder)
