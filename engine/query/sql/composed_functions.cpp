@@ -173,7 +173,7 @@ Formula laxJsonbSet(Scalars arguments)
     const Formula target = makeCast(arguments[0], jsonb);
     const Formula path = makeCast(arguments[1], arrayOf({TypeKind::kText}));
     const Formula value = makeCast(arguments[2], jsonb);
-    const Formula changed =
+    Formula changed =
         formula("jsonb_set",
                 {target, path, formula("coalesce", {value, makeCast(textLiteral("null"), jsonb)}),
                  arguments[3]});

@@ -70,7 +70,7 @@ public:
     {
         using enum TimeField;
         const Formula all = onlyIf(isPresent(span_), months());
-        const Formula ofYear = formula("%", {all, wholeNumber(12)});
+        Formula ofYear = formula("%", {all, wholeNumber(12)});
         if (field == kMonth) return ofYear;
         if (field == kQuarter)
             return formula("+", {formula("/", {ofYear, wholeNumber(3)}), wholeNumber(1)});
@@ -285,6 +285,8 @@ std::optional<Formula> composedTimeCall(const Catalog& catalog, const std::strin
     }
     if (count != 2) return std::nullopt;
     const Scalar& second = arguments[1];
+    if (name == "to_char" && catalog.isPostgres() && second == textLiteral(""))
+        return Scalar{.type = {TypeKind::kText}};
     if (name == "age") return ageOf(catalog, arguments);
     if (name == "to_char" && isAnyInterval(first))
         return IntervalFields(catalog, first).text(second);

@@ -129,8 +129,10 @@ private:
     {
         if (call_.arguments.size() != 2 || call_.distinct)
             return usage("(name, value [ORDER BY ...])");
-        FS_TRY(const Scalar name,
-               bindAssignment(catalog_, call_.at, call_.arguments[0], {TypeKind::kText}));
+        const Scalar& key = call_.arguments[0];
+        FS_TRY(const Scalar name, catalog_.isPostgres()
+                                      ? key
+                                      : bindAssignment(catalog_, call_.at, key, {TypeKind::kText}));
         Formula member =
             bindCall(catalog_, call_.at, "json_build_object", {name, call_.arguments[1]});
         // A name that is NULL is an error only in the rows that pass the filter.

@@ -5,6 +5,7 @@
 #include "engine/query/sql/row_functions.h"
 
 #include <algorithm>
+#include <span>
 
 namespace foreshard::sql::planner {
 namespace {

@@ -46,15 +46,16 @@ public:
     // As in PostgreSQL, each value is the previous one plus the step.
     BytesView ofTimes(const TimeZone& zone)
     {
+        constexpr std::int64_t kStepDayMicros = kDayMs * 1000;
         const BigInteger::Small micros = BigInteger::Small{c_.millis(2)} * 1000 + c_.micros(2);
         const std::int64_t months = c_.cell(3);
-        const auto days = c_.cell(4) == 0 ? 0 : static_cast<std::int64_t>(micros / (kDayMs * 1000));
+        const auto days = c_.cell(4) == 0 ? 0 : static_cast<std::int64_t>(micros / kStepDayMicros);
         if (months == 0 && days == 0)
             return ofNumbers(numericAt(c_.in[0], c_.row), numericAt(c_.in[1], c_.row),
                              {BigInteger(micros)});
         const bool ascends = BigInteger::Small{months} * 30 * kDayMs * 1000 + micros > 0;
-        const auto rest = static_cast<std::int64_t>(micros % (kDayMs * 1000));
-        const auto fixedDays = static_cast<std::int64_t>(micros / (kDayMs * 1000)) - days;
+        const auto rest = static_cast<std::int64_t>(micros % kStepDayMicros);
+        const auto fixedDays = static_cast<std::int64_t>(micros / kStepDayMicros) - days;
         std::int64_t value = c_.cell(0);
         for (std::int64_t i = 0; ascends ? value <= c_.cell(1) : value >= c_.cell(1); ++i) {
             if (isPart_ && i == kSeriesPartValues) break;
