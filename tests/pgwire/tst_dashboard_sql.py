@@ -32,8 +32,6 @@ VALUES = {
 }
 COLUMNS = ", ".join(["id INT PRIMARY KEY", *VALUES])
 ROWS = 40
-# The catalog of --pg-listen declares its own functions with these names.
-REDEFINED_FOR_CLIENTS = ("parse_ident", "pg_size_pretty")
 
 
 def cases(name):
@@ -223,8 +221,7 @@ class Dashboards(ServingTest):
                 query = f"SELECT id, {one} FROM v WHERE id <> ALL('{{{str(failed)[1:-1]}}}')"
                 expected = dict(comparable(self.oracle.execute(query).fetchall()))
                 self.assertTrue(any(value is not None for value in expected.values()))
-                if not one.startswith(REDEFINED_FOR_CLIENTS):
-                    self.assert_same_values(dict(comparable(self.rows(query))), expected)
+                self.assert_same_values(dict(comparable(self.rows(query))), expected)
                 self.assert_same_values(dict(comparable(self.rows(f"SELECT * FROM v{n}"))),
                                         expected | dict.fromkeys(failed))
 
