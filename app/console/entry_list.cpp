@@ -13,6 +13,8 @@ QString jobLineOf(const ClusterSnapshot& snapshot)
 {
     switch (snapshot.job.phase) {
         case JobPhase::kNoJob:
+            if (const auto jobs = std::ranges::count_if(snapshot.catalog, &CatalogEntry::hasJob))
+                return QObject::tr("Jobs: %1").arg(jobs);
             return QObject::tr("Machines: %1").arg(snapshot.machines.size());
         case JobPhase::kStopped:
             return QObject::tr("Job stopped");

@@ -25,7 +25,8 @@ void removeDemoFolder(QTemporaryDir& folder)
         std::this_thread::sleep_for(50ms);
 }
 
-Status openLink(const ui::SavedCluster& cluster, const QString& keys, Backend& backend)
+Status openLink(const ui::SavedCluster& cluster, const QString& keys, const QString& job,
+                Backend& backend)
 {
     const std::string where = cluster.where.toStdString();
     if (cluster.kind == ui::ClusterKind::kDemo) return startDemo(cluster.where, backend);
@@ -33,7 +34,7 @@ Status openLink(const ui::SavedCluster& cluster, const QString& keys, Backend& b
         const QuitSignalsBlocked blocked;
         FS_TRY_STATUS(checkEndpointList("--connect", where));
         FS_TRY(backend.link, NetworkLink::remote(where, cluster.mode == ui::ClusterMode::kReadOnly,
-                                                 keys.toStdString()));
+                                                 keys.toStdString(), job.toStdString()));
         return {};
     }
     if (std::filesystem::is_regular_file(where)) {
@@ -62,10 +63,11 @@ void buildBridge(Backend& backend, ui::ClusterKind kind)
 
 }  // namespace
 
-Result<std::unique_ptr<Backend>> openBackend(const ui::SavedCluster& cluster, const QString& keys)
+Result<std::unique_ptr<Backend>> openBackend(const ui::SavedCluster& cluster, const QString& keys,
+                                             const QString& job)
 {
     auto backend = std::make_unique<Backend>();
-    FS_TRY_STATUS(openLink(cluster, keys, *backend));
+    FS_TRY_STATUS(openLink(cluster, keys, job, *backend));
     buildBridge(*backend, cluster.kind);
     if (backend->story)
         backend->bridge->setProperty("demoStory", QVariant::fromValue(backend->story.get()));

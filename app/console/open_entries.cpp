@@ -146,13 +146,15 @@ Result<ui::SavedCluster> OpenEntries::startAsJob(const ui::SavedCluster& stream)
     return job;
 }
 
-Result<OpenEntry> OpenEntries::link(const ui::SavedCluster& cluster)
+Result<OpenEntry> OpenEntries::link(const ui::SavedCluster& cluster, const QString& catalogJob)
 {
     const QString keys = list_.defaultKeys();
     if (isConnection(cluster)) {
         const ui::SavedCluster resolved = resolveConnection(cluster, keys);
-        FS_TRY(auto backend, openBackend(resolved, resolved.keys));
-        return OpenEntry{cluster, resolved, std::move(backend)};
+        FS_TRY(auto backend, openBackend(resolved, resolved.keys, catalogJob));
+        OpenEntry entry{cluster, resolved, std::move(backend)};
+        entry.job = catalogJob;
+        return entry;
     }
     const bool job = cluster.kind == ui::ClusterKind::kJob;
     const std::optional<ui::SavedCluster> linked =
@@ -171,12 +173,23 @@ Result<OpenEntry> OpenEntries::link(const ui::SavedCluster& cluster)
 
 Status OpenEntries::relink(OpenEntry& entry, const ui::SavedCluster& cluster)
 {
-    FS_TRY(OpenEntry next, link(cluster));
+    FS_TRY(OpenEntry next, link(cluster, entry.job));
     ui::MainWindow& view = window_.replace(*entry.view, *next.backend->bridge,
                                            prepare(next, entry.view->currentView()));
     entry = std::move(next);
     equip(entry, view);
     return {};
+}
+
+void OpenEntries::openJob(const ui::SavedCluster& cluster, const QString& job)
+{
+    OpenEntry* const entry = find(cluster);
+    if (entry == nullptr) return;
+    const bool leavesList = entry->view->currentView() == QLatin1String("jobs") && !job.isEmpty();
+    if (std::exchange(entry->job, job) != job)
+        if (const Status linked = relink(*entry, cluster); !linked.ok())
+            return window_.showError(ui::engineText(linked.error().message));
+    if (leavesList) entry->view->showView(QStringLiteral("overview"));
 }
 
 ui::MainWindow::Options OpenEntries::prepare(OpenEntry& entry, const QString& startView)
@@ -188,6 +201,9 @@ ui::MainWindow::Options OpenEntries::prepare(OpenEntry& entry, const QString& st
             scenario.endsWith(u"-cluster") ? QObject::tr("Sample cluster") : QString();
         QTimer::singleShot(0, &window_,
                            [=, this] { openOrReport({.where = scenario, .name = name}); });
+    };
+    hooks->openJob = [this, cluster = entry.cluster](const QString& job) {
+        QTimer::singleShot(0, &window_, [=, this] { openJob(cluster, job); });
     };
     if (const std::optional<LocalFolder> folder = localFolderOf(entry.cluster))
         addMachineHooks(*hooks, *folder, list_.program());
@@ -288,6 +304,10 @@ void OpenEntries::followConnection(OpenEntry& entry)
             && isDeleted({entry.cluster.where.toStdString()}))
             return close(entry.cluster);
         const bool hasStopped = local && local->isStopped() && bridge.newest();
+        // The job may have been dropped or renamed, and only the cluster's status tells.
+        const bool hasLostJob = !entry.job.isEmpty() && bridge.linkState() == ui::LinkState::kLost
+                                && bridge.dataAgeMs() > kExplainSilenceAfterMs;
+        if (hasLostJob) return openJob(entry.cluster, {});
         // The machines that have joined since are dialled only when the others are lost.
         if (!connected
             && (hasStopped

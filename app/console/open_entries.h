@@ -19,6 +19,7 @@ struct OpenEntry {
     ui::JobBar* bar = nullptr;
     QMenu* jobMenu = nullptr;
     QString reported = {};  // the problem that the view has shown last
+    QString job = {};       // of the cluster's catalog; empty: the deployed one
 };
 
 class OpenEntries {
@@ -52,7 +53,8 @@ public:
 
 private:
     Result<ui::SavedCluster> startAsJob(const ui::SavedCluster& stream);
-    Result<OpenEntry> link(const ui::SavedCluster& cluster);
+    Result<OpenEntry> link(const ui::SavedCluster& cluster, const QString& catalogJob = {});
+    void openJob(const ui::SavedCluster& cluster, const QString& job);
     Status relink(OpenEntry& entry, const ui::SavedCluster& cluster);
     ui::MainWindow::Options prepare(OpenEntry& entry, const QString& startView);
     void equip(OpenEntry& entry, ui::MainWindow& view);

@@ -37,14 +37,21 @@ bool isBehind(const ClusterSnapshot& snapshot, const ClusterSnapshot& latest)
     return snapshot.seq < latest.seq && std::abs(startOf(snapshot) - startOf(latest)) <= kInexactMs;
 }
 
+bool isHere(const std::string& directory, const std::string& endpoint)
+{
+    const DataDirectory data(directory);
+    const Result<std::optional<std::string>> holder = lockHolder(data.lock());
+    return holder.ok() && *holder && lockNote(data.lock()) == endpoint;
+}
+
 }  // namespace
 
 NetworkLink::NetworkLink(std::string description, std::string to, bool readOnly)
     : description_(std::move(description)),
-      to_(std::move(to)),
+      to_{std::move(to)},
       readOnly_(readOnly),
       awaited_(std::make_shared<AwaitedReplies>(
-          [this](const Command& command) { network_->send(kName, to_, encode(command)); })),
+          [this](const Command& command) { transmit(command); })),
       strand_(std::make_unique<StrandThread>("fs-console-link"))
 {
 }
@@ -57,12 +64,14 @@ Result<std::unique_ptr<NetworkLink>> NetworkLink::embedded(ZmqNetwork& network)
 }
 
 Result<std::unique_ptr<NetworkLink>> NetworkLink::remote(const std::string& endpoint, bool readOnly,
-                                                         const std::string& keys)
+                                                         const std::string& keys,
+                                                         const std::string& job)
 {
     const std::vector<std::string> all = endpointsOf(endpoint);
     const std::string shown =
         all.size() < 2 ? endpoint : all.front() + " (+" + std::to_string(all.size() - 1) + ')';
     std::unique_ptr<NetworkLink> link(new NetworkLink(shown, "engine", readOnly));
+    link->to_.job = job;
     link->own_ = std::make_unique<ZmqNetwork>(WireSecurity{keys});
     FS_TRY_STATUS(link->open(*link->own_));
     FS_TRY_STATUS(link->own_->dial(endpoint, "engine", kName));
@@ -86,6 +95,12 @@ Status NetworkLink::open(ZmqNetwork& network)
     return {};
 }
 
+void NetworkLink::transmit(Command command)
+{
+    command.job = to_.job;
+    network_->send(kName, to_.name, encode(command));
+}
+
 void NetworkLink::keepAlive()
 {
     const ui::LinkState now = state();
@@ -106,7 +121,7 @@ void NetworkLink::ask(std::uint64_t has)
 {
     Command follow;
     follow.body = FollowCommand{has};
-    network_->send(kName, to_, encode(follow));
+    transmit(follow);
 }
 
 void NetworkLink::askSurvivor()
@@ -118,7 +133,7 @@ void NetworkLink::askSurvivor()
     Command status;
     status.body = StatusCommand{};
     status.withoutLeader = true;
-    network_->send(kName, to_, encode(status));
+    transmit(status);
 }
 
 std::shared_ptr<const ClusterSnapshot> NetworkLink::survivor() const
@@ -135,7 +150,8 @@ void NetworkLink::takeWhole(ClusterSnapshot snapshot)
     if (!latest_ || snapshot.seq < latest_->seq
         || snapshot.dataDirectory != latest_->dataDirectory) {
         // What a cluster calls its directory is no path.
-        const bool here = own_ && snapshot.machines.empty() && isHere(snapshot.dataDirectory);
+        const bool here =
+            own_ && snapshot.machines.empty() && isHere(snapshot.dataDirectory, description_);
         directoryHere_ = here ? snapshot.dataDirectory : std::string();
     }
     latest_ = std::make_shared<const ClusterSnapshot>(std::move(snapshot));
@@ -192,13 +208,6 @@ void NetworkLink::onMessage(const Bytes& message)
 }
 
 // Another directory of that name is told by its lock.
-bool NetworkLink::isHere(const std::string& directory) const
-{
-    const DataDirectory data(directory);
-    const Result<std::optional<std::string>> holder = lockHolder(data.lock());
-    return holder.ok() && *holder && lockNote(data.lock()) == description_;
-}
-
 std::string NetworkLink::directoryHere() const
 {
     const std::lock_guard<std::mutex> lock(mutex_);
@@ -257,7 +266,7 @@ std::uint64_t NetworkLink::send(Command command)
         const std::lock_guard<std::mutex> lock(mutex_);
         command.id = nextId_++;
     }
-    network_->send(kName, to_, encode(command));
+    transmit(command);
     return command.id;
 }
 

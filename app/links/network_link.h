@@ -23,8 +23,10 @@ public:
     static Result<std::unique_ptr<NetworkLink>> embedded(ZmqNetwork& network);
     // Over a socket of its own; the engine may come and go. `endpoint` may be a list
     // (model/endpoint_list.h); a command goes to one of them, once. `keys`: see WireSecurity.
+    // `job`: see Command::job.
     static Result<std::unique_ptr<NetworkLink>> remote(const std::string& endpoint, bool readOnly,
-                                                       const std::string& keys = {});
+                                                       const std::string& keys = {},
+                                                       const std::string& job = {});
     ~NetworkLink() override;
 
     void setListener(std::function<void()> wake) override;
@@ -44,6 +46,7 @@ public:
 private:
     NetworkLink(std::string description, std::string to, bool readOnly);
     Status open(ZmqNetwork& network);
+    void transmit(Command command);
     void onMessage(const Bytes& message);
     // These five REQUIRE: mutex_ is locked.
     bool isRecent() const;
@@ -53,11 +56,13 @@ private:
     void askSurvivor();
     void keepAlive();
     void wake();
-    bool isHere(const std::string& directory) const;
     Result<HistoryPeriod> fetchHistory(const HistoryCommand& request);
 
     std::string description_;
-    std::string to_;  // where commands go
+    struct {
+        std::string name;
+        std::string job = {};
+    } to_;  // where commands go
     bool readOnly_;
     std::unique_ptr<ZmqNetwork> own_;
     ZmqNetwork* network_ = nullptr;

@@ -2202,6 +2202,22 @@
     <message><source>Rebalance…</source><translation>Neu verteilen…</translation></message>
     <message><source>Reads %1.</source><translation>Liest %1.</translation></message>
     <message><source>Pinned</source><translation>Fixiert</translation></message>
+    <message><source>Schema</source><translation>Schema</translation></message>
+    <message><source>View</source><translation>View</translation></message>
+    <message><source>Materialized view</source><translation>Materialisierte View</translation></message>
+    <message><source>Function</source><translation>Funktion</translation></message>
+    <message><source>Secret</source><translation>Secret</translation></message>
+    <message><source>Failing</source><translation>Schlägt fehl</translation></message>
+    <message><source>Problem</source><translation>Problem</translation></message>
+    <message><source>Jobs and objects</source><translation>Jobs und Objekte</translation></message>
+    <message><source>Open the job</source><translation>Job öffnen</translation></message>
+    <message><source>What reads what</source><translation>Was wovon liest</translation></message>
+    <message><source>Job filter</source><translation>Jobfilter</translation></message>
+    <message><source>Chooses the job that all pages show.</source><translation>Wählt den Job, den alle Seiten zeigen.</translation></message>
+    <message><source>Whole cluster</source><translation>Ganzer Cluster</translation></message>
+    <message><source>Jobs: %1</source><translation>Jobs: %1</translation></message>
+    <message><source>This page shows one job. Open a job on the Overview.</source><translation>Diese Seite zeigt einen Job. Öffnen Sie einen Job in der Übersicht.</translation></message>
+    <message><source>Tables, views and sinks appear here when you create them with SQL, as an operator of --pg-listen.</source><translation>Hier erscheinen Tabellen, Views und Senken, die Sie als Operator über --pg-listen mit SQL anlegen.</translation></message>
     <message><source>Partition filter</source><translation>Partitionsfilter</translation></message>
     <message><source>Partition %1; number %2 on the command line.</source><translation>Partition %1; Nummer %2 auf der Kommandozeile.</translation></message>
     <message><source>Partition %1 on %2</source><translation>Partition %1 auf %2</translation></message>

@@ -10,6 +10,9 @@ namespace foreshard::ui {
 struct ConsoleHooks {
     // Closes the demo at the next turn of the event loop, and opens this one.
     std::function<void(const QString& scenario)> openDemo = {};
+    // Replaces this view by that of a job of the catalog, or with an empty name by that of the
+    // deployed job. Takes effect at the next turn of the event loop.
+    std::function<void(const QString& name)> openJob = {};
 
     // The rest is set only for a local cluster, and takes the name of a machine.
     // Nothing: the machine has joined from elsewhere.

@@ -49,13 +49,20 @@ NoJobPanel::NoJobPanel(QWidget* parent) : QWidget(parent), write_(new QPushButto
 {
     auto* column = new QVBoxLayout(this);
     column->addStretch(2);
-    column->addWidget(makeEmptyLabel(
-        tr("This cluster has no job yet. Its machines are on the Cluster page."), this));
+    column->addWidget(text_ = makeEmptyLabel({}, this));
+    showCatalog(false);
     column->addWidget(write_, 0, Qt::AlignHCenter);
     column->addStretch(3);
     write_->setProperty("role", QStringLiteral("primary"));
     write_->setAccessibleName(tr("Write a job"));
     write_->hide();
+}
+
+void NoJobPanel::showCatalog(bool hasCatalog)
+{
+    text_->setText(hasCatalog
+                       ? tr("This page shows one job. Open a job on the Overview.")
+                       : tr("This cluster has no job yet. Its machines are on the Cluster page."));
 }
 
 void NoJobPanel::offer(QAction* write) { bindToAction(write_, write); }

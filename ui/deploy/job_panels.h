@@ -2,6 +2,7 @@
 // Places in the window for the actions on a job, which their owner fills in.
 #include <QWidget>
 
+class QLabel;
 class QPushButton;
 
 namespace foreshard::ui {
@@ -27,8 +28,11 @@ public:
     explicit NoJobPanel(QWidget* parent);
 
     void offer(QAction* write);
+    // Whether statements have created objects in the cluster.
+    void showCatalog(bool hasCatalog);
 
 private:
+    QLabel* text_ = nullptr;
     QPushButton* write_;
 };
 

@@ -1,6 +1,6 @@
 # The pages that need no folder of their own.
 fs_add_module(ui_views
-    SOURCES correlation_start.cpp correlation_view.cpp events_view.cpp
+    SOURCES correlation_start.cpp correlation_view.cpp events_view.cpp jobs_view.cpp
         load_charts.cpp load_charts_overlay.cpp load_charts_panel.cpp load_charts_table.cpp load_charts_words.cpp
         operators_view.cpp overview_view.cpp pages.cpp record_life.cpp
         result_chart_panel.cpp result_texts.cpp results_view.cpp save_page.cpp stages_panel.cpp streams_view.cpp

@@ -16,6 +16,7 @@
 #include "ui/views/overview_view.h"
 #include "ui/views/results_view.h"
 #include "ui/views/streams_view.h"
+#include "ui/views/jobs_view.h"
 
 namespace foreshard::ui {
 namespace {
@@ -36,6 +37,8 @@ std::vector<Page> pages()
          {
              {QStringLiteral("overview"), QObject::tr("Overview"), make<OverviewView>},
              {QStringLiteral("versions"), QObject::tr("Versions"), make<VersionsView>},
+             {QStringLiteral("jobs"), QObject::tr("Jobs"), make<JobsView>,
+              ViewPlace::kTabWithCatalog},
              {QStringLiteral("events"), QObject::tr("Events"), make<EventsView>,
               ViewPlace::kTabWhileShown},
              {QStringLiteral("rows"), QObject::tr("Rows"), make<RowsView>, ViewPlace::kBelowGraph},

@@ -16,6 +16,7 @@ namespace foreshard::ui {
 enum class ViewPlace : std::uint8_t {
     kTab,
     kTabWhileShown,
+    kTabWithCatalog,  // also while the cluster has a catalog
     kBelowGraph  // on the Overview; these views come last
 };
 

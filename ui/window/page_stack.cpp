@@ -2,6 +2,7 @@
 
 #include "ui/deploy/job_panels.h"
 #include "ui/deploy/versions_view.h"
+#include "ui/views/jobs_view.h"
 #include "ui/views/overview_view.h"
 #include "ui/widgets/dim_layer.h"
 #include "ui/window/filling_stack.h"
@@ -13,6 +14,14 @@
 #include <QVBoxLayout>
 
 namespace foreshard::ui {
+namespace {
+
+bool hasCatalog(const EngineBridge& bridge)
+{
+    return bridge.newest() && !bridge.newest()->catalog.empty();
+}
+
+}  // namespace
 
 PageStack::PageStack(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     : QWidget(parent), stack_(new FillingStack(this))
@@ -27,8 +36,13 @@ PageStack::PageStack(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     layers->addWidget(noJob, 0, 0);
     layers->addWidget(dim, 0, 0);
     const auto followJob = [this, noJob, &bridge] {
-        const bool lacksJob = clusterJobOf(bridge).phase == JobPhase::kNoJob
-                              && currentPage().name != QStringLiteral("cluster");
+        const bool hasNoJob = clusterJobOf(bridge).phase == JobPhase::kNoJob;
+        // The catalog's jobs take the place of the empty overview.
+        if (hasNoJob && hasCatalog(bridge) && currentView().name == QStringLiteral("overview"))
+            showView(QStringLiteral("jobs"));
+        const bool lacksJob = hasNoJob && currentPage().name != QStringLiteral("cluster")
+                              && currentView().place != ViewPlace::kTabWithCatalog;
+        noJob->showCatalog(hasCatalog(bridge));
         noJob->setVisible(lacksJob);
         stack_->setVisible(!lacksJob);
     };
@@ -63,6 +77,12 @@ void PageStack::addPage(const Page& page, EngineBridge& bridge, const Theme& the
         }
         tabs.bar->setTabVisible(tabs.bar->addTab(one.title), one.place == ViewPlace::kTab);
         tabs.views->addWidget(view);
+        if (one.place != ViewPlace::kTabWithCatalog) continue;
+        connect(&bridge, &EngineBridge::snapshotChanged, tabs.bar,
+                [tabs, &bridge, tab = tabs.bar->count() - 1] {
+                    if (hasCatalog(bridge) && !tabs.bar->isTabVisible(tab))
+                        tabs.bar->setTabVisible(tab, true);
+                });
     }
     tabs.bar->setVisible(page.views.size() > 1);
     connect(tabs.bar, &QTabBar::currentChanged, tabs.views, [tabs, &page](int tab) {
@@ -75,6 +95,7 @@ void PageStack::addPage(const Page& page, EngineBridge& bridge, const Theme& the
     });
     auto* head = new QHBoxLayout;
     head->addWidget(tabs.bar, 1);
+    head->addWidget(makeJobFilter(bridge, frame), 0, Qt::AlignRight);
     if (page.listsShards) head->addWidget(makePartitionFilter(bridge, frame), 0, Qt::AlignRight);
     if (page.name == QStringLiteral("overview")) head->addWidget(new JobButtons(frame));
     auto* column = new QVBoxLayout(frame);
