@@ -12,6 +12,7 @@
 #include "engine/common/env/real/lock_probe.h"
 #include "engine/job/directory/sink_binding.h"
 #include "engine/job/migration/migration.h"
+#include "engine/server/backup/catalog_backup.h"
 #include "engine/server/backup/cluster_backup.h"
 #include "engine/server/backup/cluster_restore.h"
 #include "engine/server/backup/run_backup.h"
@@ -32,6 +33,7 @@ struct BackupFlags {
     std::uint32_t timeout = 60;
     bool stops = false;
     bool withHistory = false;
+    bool isCatalogOnly = false;
     std::string sql;
     RestoreConsent consent;
     bool dryRun = false;
@@ -44,6 +46,18 @@ std::string absoluteFolder(const std::string& path)
     return whole.has_filename() ? whole : whole.parent_path();
 }
 
+// Empty if the backup has no catalog.
+std::string catalogAdvice(const DataDirectory& backup)
+{
+    const auto has = [&backup](const char* name) {
+        std::error_code unknown;
+        return std::filesystem::exists(backup.at(name), unknown);
+    };
+    if (!has(kCatalogScript)) return {};
+    return "`psql -f " + backup.at(kCatalogScript) + "` restores the catalog and its pushed rows"
+           + (has(kSinksScript) ? ", and then " + backup.at(kSinksScript) + " its sinks" : "");
+}
+
 Status backUpTheCluster(const BackupFlags& flags)
 {
     ClusterBackup request;
@@ -54,13 +68,20 @@ Status backUpTheCluster(const BackupFlags& flags)
     }
     request.to = flags.backup;
     request.stops = flags.stops;
+    request.isCatalogOnly = flags.isCatalogOnly;
     // An undivided job is restored as a run, whose only remedy for a sink may be a full `resink`.
     request.withHistory = flags.withHistory || rulesOf(request.here.roster).keepsAllInput;
     request.patience = std::chrono::seconds(flags.timeout);
     request.ask = std::bind_front(askLeaderThrough, request.folder);
     request.say = request.sayProgress = [](const std::string& text) { say(text); };
     FS_TRY_STATUS(backUpCluster(request).during("back up the cluster"));
+    const std::string catalog = catalogAdvice(flags.backup);
+    if (flags.isCatalogOnly || request.here.roster.awaitsJob) {
+        say("the backup is complete: " + catalog);
+        return {};
+    }
     say("the backup is complete: `foreshard cluster init --from " + flags.backup + "` restores it");
+    if (!catalog.empty()) say(catalog);
     return {};
 }
 
@@ -199,6 +220,8 @@ Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags)
     const std::string path = takesOver ? runToTakeOver(flags.folder) : flags.from;
     if (path.empty()) return std::shared_ptr<SavedJob>();
     if (takesOver && isRetiringRun(flags.folder)) FS_TRY_STATUS(retireRun(flags.folder));
+    if (const std::string catalog = catalogAdvice(absoluteFolder(path)); !catalog.empty())
+        say("this command restores only a deployed job: " + catalog, Tone::kWarning);
     FS_TRY(SavedJob job, SavedJob::open(absoluteFolder(path))
                              .during(takesOver ? "cannot take over the data directory" : "--from"));
     return std::make_shared<SavedJob>(std::move(job));
@@ -278,6 +301,8 @@ void addClusterBackupCommands(CLI::App& cluster, int& exitCode)
                     "leave the sources stopped, so that a new cluster can continue the sinks");
     backup.add_flag("--with-history", flags.withHistory,
                     "also copy the retained input, which `resink` needs after a restore");
+    backup.add_flag("--catalog-only", flags.isCatalogOnly,
+                    "save only the catalog and its pushed rows; the machine may be stopped");
     addOption(backup, "--timeout SECONDS", flags.timeout,
               "seconds in which to retry the savepoint (default: 60)")
         ->check(CLI::Range(1U, 3600U));

@@ -6,6 +6,7 @@
 #include "engine/cluster/membership/generation_change.h"
 #include "engine/common/env/real/lock_probe.h"
 #include "engine/server/backup/backup_folder.h"
+#include "engine/server/backup/catalog_backup.h"
 #include "engine/server/machine/cluster_client.h"
 #include "engine/server/partition/partition_options.h"
 
@@ -58,6 +59,11 @@ Result<Roster> rosterToRecover(const InitFlags& flags)
     const MachineFolder survivor{std::filesystem::absolute(flags.from)};
     FS_TRY(Membership known, survivor.read());
     Roster& lost = known.roster;
+    if (const auto catalog = storedCatalog(survivor); catalog.ok() && !catalog->objects.empty())
+        say("this command recovers only a deployed job: save the catalog with `foreshard cluster "
+            "backup --catalog-only --data "
+                + flags.from + " --to DIR`",
+            Tone::kWarning);
     FS_TRY_STATUS(checkRecoverable(flags, lost));
     FS_TRY_STATUS(checkIsDown(survivor, lost));
     FS_TRY(const RunWords words, runWordsOf(lost.settings));

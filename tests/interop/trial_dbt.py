@@ -13,7 +13,8 @@ MODELS = ["stg_orders", "stg_customers", "stg_payments", "order_totals", "custom
           "daily_revenue", "top_customers", "unpaid_orders", "country_report", "first_orders"]
 SOURCES = """
     CREATE SCHEMA raw;
-    CREATE TABLE raw.orders (id int PRIMARY KEY, customer_id int, ordered_at timestamp, status text);
+    CREATE TABLE raw.orders (id int PRIMARY KEY, customer_id int, ordered_at timestamp,
+                             status text);
     CREATE TABLE raw.payments (order_id int, cents int);
     INSERT INTO raw.orders VALUES (1, 1, '2026-03-01 10:00', 'placed'),
         (2, 2, '2026-03-01 11:00', 'shipped'), (3, 1, '2026-03-02 09:00', 'placed');
@@ -46,7 +47,8 @@ class Dbt(ProgramTest):
             for name, (port, user, password, threads) in self.logins.items()))
 
     def output_of(self, *command):
-        done = subprocess.run(command, cwd=self.project, capture_output=True, text=True, timeout=600)
+        done = subprocess.run(command, cwd=self.project, capture_output=True, text=True,
+                              timeout=600)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return done.stdout
 

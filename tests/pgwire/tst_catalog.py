@@ -1,6 +1,7 @@
 """CREATE, ALTER and DROP in a cluster, and the jobs that they start and stop."""
 import json
 import re
+import shutil
 import sqlite3
 import unittest
 
@@ -36,6 +37,52 @@ class Catalog(CatalogTest):
         self.rows("INSERT INTO orders VALUES ('bob', 1)")
         self.assertEqual(self.rows("TABLE spent ORDER BY 1"), [("ann", 30), ("bob", 36)])
 
+    def test_a_backup_restores_the_objects_and_rows_in_a_new_cluster(self):
+        self.rows(r"""
+            CREATE SECRET token AS 'hidden';
+            CREATE SCHEMA shop;
+            CREATE TABLE shop."Item" (id int PRIMARY KEY, note text, price numeric(8, 2), f float8,
+                at timestamptz, day date, j jsonb, tags text[], ok boolean DEFAULT true);
+            CREATE TABLE clicks (id int, note text);
+            CREATE TABLE unused (id int);
+            CREATE MATERIALIZED VIEW counted AS SELECT id, count(*) FROM clicks GROUP BY id;
+            CREATE SINK copied FROM clicks WITH (path = 'copied.jsonl');
+            INSERT INTO shop."Item" VALUES (1, E'a\tb\n\\.', 1.5, 0.1, '2026-03-01 10:00:00.25+02',
+                '2026-03-01', '{"a": ["x\ty"]}', ARRAY['a,b', NULL], false);
+            INSERT INTO shop."Item" (id, note) VALUES (2, ''), (3, 'gone'), (4, NULL);
+            UPDATE shop."Item" SET price = 7 WHERE id = 2;
+            DELETE FROM shop."Item" WHERE id = 3;
+            INSERT INTO clicks SELECT i % 3, repeat('x', 1000) FROM generate_series(1, 2500) i""")
+        queries = ['TABLE shop."Item" ORDER BY 1', "TABLE counted ORDER BY 1",
+                   "SELECT count(*), sum(length(note)) FROM clicks"]
+        before, objects = [self.rows(query) for query in queries], self.rows("SHOW OBJECTS")
+        self.call("cluster", "backup", "--data", self.cluster / "m0", "--to", "saved")
+        self.assertNotIn("hidden", self.read("saved/catalog.sql"))
+        self.call("cluster", "down")
+        shutil.rmtree(self.cluster)
+        (self.folder / "copied.jsonl").unlink(missing_ok=True)
+        self.start_cluster()
+        self.psql("\\set token again\n\\i saved/catalog.sql\n\\i saved/sinks.sql")
+        self.assertEqual([self.rows(query) for query in queries], before)
+        self.assertCountEqual(self.rows("SHOW OBJECTS"), objects)
+
+    def test_a_new_function_cannot_change_a_view(self):
+        self.rows("CREATE TABLE t (a int); CREATE VIEW v AS SELECT abs(a) FROM t")
+        self.assertIn('view "v" calls', self.assert_fails(
+            "0A000", "CREATE FUNCTION abs(x int) RETURNS int RETURN 42"))
+
+    def test_an_encoded_password_is_refused(self):
+        self.assert_fails("22023", "CREATE TABLE t (a int) WITH (connector = 'postgres', "
+                                   "url = 'postgresql://127.0.0.1:1/a?pass%77ord=x')")
+
+    def test_a_drill_kills_one_jobs_worker(self):
+        self.rows("CREATE TABLE t (a int); CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t")
+        self.await_rows("TABLE v", [(0,)])
+        self.wait_for(lambda: self.jobs()["v"].state == "running")
+        card = self.call("ctl", "--connect", f"ipc://{self.cluster}/m0/ctl.sock", "--job", "v",
+                         "drill", "kill-worker", 0).stdout
+        self.assertIn("partition 0 resumed", card)
+
     def test_objects_keep_their_dependencies_through_renaming(self):
         before = self.streams()
         self.rows("""
@@ -64,7 +111,8 @@ class Catalog(CatalogTest):
                 ("42P07", "CREATE VIEW orders AS SELECT 1"), ("3F000", "CREATE TABLE a.b (c int)"),
                 ("42703", "CREATE MATERIALIZED VIEW v AS SELECT missing FROM orders"),
                 ("22023", "CREATE MATERIALIZED VIEW v WITH (size = 1) AS TABLE orders"),
-                ("0A000", "CREATE TABLE t (a int UNIQUE)"), ("0A000", "CREATE INDEX ON orders (id)")]:
+                ("0A000", "CREATE TABLE t (a int UNIQUE)"),
+                ("0A000", "CREATE INDEX ON orders (id)")]:
             with self.subTest(statement):
                 self.assert_fails(state, statement)
 
@@ -219,7 +267,8 @@ class Databases(CatalogTest):
                       and self.rows("SELECT item, amount FROM report", on=database) == [(1, 12)])
         self.assert_fails("0A000", "CREATE TABLE t WITH (path = SECRET login)")
         self.assert_fails("2BP01", "TRUNCATE sales")
-        shown = [self.rows(f"SHOW CREATE {kind} {name}") for name, kind, _ in self.rows("SHOW OBJECTS")]
+        shown = [self.rows(f"SHOW CREATE {kind} {name}")
+                 for name, kind, _ in self.rows("SHOW OBJECTS")]
         for command in ("status", "events"):
             shown.append(self.call("ctl", "--connect", f"ipc://{self.cluster}/m0/ctl.sock", "--job",
                                    "report", "--partition", 0, "--json", command).stdout)

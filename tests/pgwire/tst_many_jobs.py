@@ -65,7 +65,8 @@ class JobsTest(OperatorClient, PartitionedTest):
                 continue
             machine = Machine(host, "m0", "edge,node")
             self.token = machine.call("cluster", "init", "--no-job", "--partitions", 1, "--replica",
-                                      f"jetstream:{self.broker.address}", *machine.identity()).stdout
+                                      f"jetstream:{self.broker.address}",
+                                      *machine.identity()).stdout
             self.machines.append(machine.start())
         self.whole()
         self.db = self.client(self.machines[0])
@@ -122,8 +123,8 @@ class ManyJobs(JobsTest):
             CREATE MATERIALIZED VIEW divided WITH (partitions = 2) AS {TOTALS};
             CREATE SINK copy FROM events WITH (path = '{self.folder}/copy.jsonl')""")
         self.await_running()
-        self.assertEqual({name for job in self.jobs().values() for name in job.machines.split(", ")},
-                         {"m0", "m1", "m2"})
+        used = {name for job in self.jobs().values() for name in job.machines.split(", ")}
+        self.assertEqual(used, {"m0", "m1", "m2"})
         writers = [Writer(self, number) for number in range(3)]
         self.progress(writers)
 

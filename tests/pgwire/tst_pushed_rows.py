@@ -1,17 +1,23 @@
 """Rows that clients push into tables without a connector: INSERT, UPDATE, DELETE, COPY and HTTP."""
 import asyncio
+import contextlib
 import datetime
 import decimal
+import http.client
 import json
 import random
 import socket
+import ssl
+import subprocess
 import unittest
 import uuid
 
 import asyncpg
 import psycopg
+from brokers import NATS_SERVER
 from catalog_cluster import CatalogTest
 from postgres import Postgres
+from program import PROGRAM
 
 TYPED = {
     "boolean": ["true", "'no'"],
@@ -135,6 +141,8 @@ class PushedRows(CatalogTest):
                 ("22012", "INSERT INTO t VALUES (1), (1 / 0)"),
                 ("42601", "INSERT INTO t VALUES (1, 'a', 2)"),
                 ("42601", "INSERT INTO t VALUES (1,"),
+                ("42601", "INSERT INTO t VALUES (1), (2, 'a')"),
+                ("42601", "UPDATE t SET s = 'a', s = 'b'"),
                 ("42703", "INSERT INTO t (x) VALUES (1)"),
                 ("42809", "INSERT INTO v VALUES (1)"),
                 ("42P01", "INSERT INTO missing VALUES (1)"),
@@ -182,13 +190,15 @@ class PushedRows(CatalogTest):
         self.assertEqual(self.rows("TABLE counted"), [(1, 7)])
 
     def test_http_takes_json_and_csv_once_for_each_key(self):
-        self.rows("CREATE SCHEMA web; CREATE TABLE web.clicks (page text, ms int DEFAULT 3, x jsonb)")
+        self.rows("CREATE SCHEMA web")
+        self.rows("CREATE TABLE web.clicks (page text, ms int DEFAULT 3, x jsonb)")
         lines = '{"page": "/", "ms": 1, "x": {"a": [1]}}\n[{"page": "é"}, {"PAGE": null}]'
         for _ in range(2):
-            self.assertEqual(self.post("web.clicks", lines, Idempotency_Key="a"), (200, {"rows": 3}))
+            self.assertEqual(self.post("web.clicks", lines, Idempotency_Key="a"),
+                             (200, {"rows": 3}))
             self.restart_cluster()
-        self.assertEqual(self.post("web.clicks", '\ufeffms,page\r\n4,"a,""b"""\r\n\r\n', "text/csv"),
-                         (200, {"rows": 1}))
+        csv = '\ufeffms,page\r\n4,"a,""b"""\r\n\r\n'
+        self.assertEqual(self.post("web.clicks", csv, "text/csv"), (200, {"rows": 1}))
         self.rows("SET idempotency_key = 'b'")
         for _ in range(2):
             self.assertEqual(self.rows("INSERT INTO web.clicks VALUES ('sql')"), "INSERT 0 1")
@@ -223,8 +233,67 @@ class PushedRows(CatalogTest):
                            b"Authorization: " + self.authorization().encode()
                            + b"\r\nContent-Length: 99\r\n\r\nn\n1\n")
             client.shutdown(socket.SHUT_WR)
-            self.assertIn(b" 400 ", client.makefile("rb").readline())
+            self.assertEqual(client.makefile("rb").readline(), b"")
         self.assertEqual(self.rows("TABLE t"), [])
+
+    def test_http_stores_values_unchanged_or_refuses_them(self):
+        self.rows("CREATE TABLE t (s text, day date, at timestamptz)")
+        for body in [r'{"s": "a\u0000b"}', r'{"s": "cut \ud83d"}', '{"day": 45293}',
+                     '{"at": "45293.5"}']:
+            with self.subTest(body):
+                self.assertEqual(self.post("t", body)[0], 400)
+        self.assert_fails("22007", "INSERT INTO t (day) VALUES ('45293')")
+        self.assertEqual(self.post("t", r'{"s":""}{"s":"}\""}[{"s":"b"}][]'), (200, {"rows": 3}))
+        self.assertEqual(self.post("t", 's\n5" pipe\n6" pipe\n', "text/csv"), (200, {"rows": 2}))
+        self.assertCountEqual(self.rows("SELECT s FROM t"),
+                              [("",), ('}"',), ("b",), ('5" pipe',), ('6" pipe',)])
+
+    def reconnects(self):
+        with contextlib.suppress(psycopg.OperationalError):
+            self.db = self.connect()
+            return self.rows("TABLE t") == []
+
+    def test_https_uses_the_certificate_of_the_sql_port(self):
+        self.rows("CREATE TABLE t (n int)")
+        certificate, key = self.folder / "cert.pem", self.folder / "key.pem"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj",
+                        "/CN=a", "-addext", "subjectAltName=IP:127.0.0.1", "-out", certificate,
+                        "-keyout", key], check=True, capture_output=True)
+        self.call("cluster", "down")
+        for command in [
+                [NATS_SERVER, "--config", self.cluster / "nats.conf", "--jetstream", "--store_dir",
+                 self.cluster / "nats"],
+                [PROGRAM, "serve", "--data", self.cluster / "m0", "--pg-cert", certificate,
+                 "--pg-key", key, "--pg-operators", self.cluster / "operators", "--pg-listen",
+                 f"127.0.0.1:{self.port}", "--http-listen", f"127.0.0.1:{self.http_port}"]]:
+            server = subprocess.Popen(command, stderr=subprocess.DEVNULL)
+            self.addCleanup(server.wait)
+            self.addCleanup(server.terminate)
+        self.wait_for(self.reconnects)
+        client = http.client.HTTPSConnection("127.0.0.1", self.http_port, timeout=120,
+                                             context=ssl.create_default_context(cafile=certificate))
+        self.addCleanup(client.close)
+        for n in (1, 2):
+            client.request("POST", "/tables/t", json.dumps({"n": n}),
+                           {"Content-Type": "application/json",
+                            "Authorization": self.authorization()})
+            self.assertEqual(json.load(client.getresponse()), {"rows": 1})
+        self.assertEqual(self.rows("TABLE t ORDER BY n"), [(1,), (2,)])
+
+    def test_an_update_of_keys_is_whole_after_a_timeout(self):
+        self.rows("CREATE TABLE t (k int PRIMARY KEY, v int)")
+        self.rows("CREATE MATERIALIZED VIEW sums AS SELECT count(*), sum(k * v) FROM t")
+        self.rows("INSERT INTO t SELECT i, i % 7 FROM generate_series(1, 5000) i")
+        rows = self.rows("TABLE t ORDER BY k")
+        for timeout in (50, 100, 200, 400, 0):
+            with self.connect(options=f"-c statement_timeout={timeout}") as hasty:
+                with contextlib.suppress(psycopg.errors.QueryCanceled):
+                    hasty.execute("UPDATE t SET k = k + 1000")
+                    rows = [(k + 1000, v) for k, v in rows]
+            self.assertEqual(self.rows("TABLE t ORDER BY k"), rows)
+        self.await_rows("TABLE sums", [(5000, sum(k * v for k, v in rows))])
+        self.rows("SET idempotency_key = 'a'")
+        self.assert_fails("0A000", "UPDATE t SET v = v + 1")
 
 
 if __name__ == "__main__":

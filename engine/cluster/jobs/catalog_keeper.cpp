@@ -22,17 +22,23 @@ std::string keyOfPart(std::uint64_t version, std::uint64_t part)
 
 }  // namespace
 
+Result<Bytes> CatalogKeeper::read(const ControlState& state)
+{
+    const auto& blobs = state.blobs;
+    const auto stored = blobs.find(kCatalogHeadKey);
+    if (stored == blobs.end()) return encodeCatalog({});
+    FS_TRY(const CatalogHead head, decodeFields<CatalogHead>(stored->second));
+    Bytes encoded;
+    for (std::uint64_t part = 0; part < std::min<std::uint64_t>(head.parts, blobs.size()); ++part)
+        if (const auto found = blobs.find(keyOfPart(head.version, part)); found != blobs.end())
+            encoded += found->second;
+    return encoded;
+}
+
 Result<std::unique_ptr<CatalogKeeper>> CatalogKeeper::open(ControlLog& log)
 {
     std::unique_ptr<CatalogKeeper> keeper(new CatalogKeeper(log));
-    const auto& blobs = log.state().blobs;
-    const auto stored = blobs.find(kCatalogHeadKey);
-    if (stored == blobs.end()) return keeper;
-    FS_TRY(const CatalogHead head, decodeFields<CatalogHead>(stored->second));
-    keeper->encoded_.clear();
-    for (std::uint64_t part = 0; part < std::min<std::uint64_t>(head.parts, blobs.size()); ++part)
-        if (const auto found = blobs.find(keyOfPart(head.version, part)); found != blobs.end())
-            keeper->encoded_ += found->second;
+    FS_TRY(keeper->encoded_, read(log.state()));
     FS_TRY(const JobCatalog catalog, decodeCatalog(keeper->encoded_));
     keeper->version_ = catalog.version;
     return keeper;

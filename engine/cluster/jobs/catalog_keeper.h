@@ -12,6 +12,8 @@ class CatalogKeeper {
 public:
     // `log` outlives the keeper. kUnsupported: the stored catalog cannot be read.
     static Result<std::unique_ptr<CatalogKeeper>> open(ControlLog& log);
+    // The encoded current version.
+    static Result<Bytes> read(const ControlState& state);
 
     std::uint64_t version() const { return version_; }
     const Bytes& encoded() const { return encoded_; }

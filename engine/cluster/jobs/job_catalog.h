@@ -70,7 +70,7 @@ struct DroppedStorage {
 
 struct JobCatalog {
     static constexpr std::size_t kBytesMax = 2U << 20U;
-    static constexpr std::size_t kJobsMax = 200;
+    static constexpr std::size_t kJobsMax = 100;  // each takes up to 6 blobs of the control log
 
     std::uint64_t version = 0;
     // The ids of the newest changes, by which a client learns whether its change was committed.

@@ -1,6 +1,9 @@
 #include "engine/cluster/jobs/job_machine.h"
 
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/cluster/overview/drill_driver.h"
 #include "engine/cluster/overview/overview_service.h"
+#include "engine/common/wire/varint.h"
 
 #include <cmath>
 
@@ -120,6 +123,16 @@ JobMachine::JobMachine(PartitionMachine& machine, const std::string& self, Roste
       router_(env_.strand, *traffic_, machine.door(), self, agent_, workers)
 {
     control_.log = std::move(log);
+    const auto killWorker = [&machine, &workers](const ServicePeer& from,
+                                                 const SharedBytes& order) {
+        const Machine* const sender = machineNamed(machine.door().roster(), from.machine);
+        NumberReader reader(order);
+        const auto partition = static_cast<std::uint32_t>(takeVarint(reader));
+        if (sender != nullptr && sender->is(MachineRole::kControl) && from.partition == kNoPartition
+            && reader.ok() && partition != kNoPartition)
+            workers.kill(partition);
+    };
+    drillListener_ = router_.services().listen(kDrillService, env_.strand, killWorker);
 }
 
 JobMachine::~JobMachine() = default;
@@ -155,7 +168,7 @@ void JobMachine::lead(const CoordinatorPort& leader,
         return std::make_unique<StatusCompletion>(complete);
     };
     coordinator_->serve(router_.services(),
-                        {makeOverviewService, makeEventService, makeCompletion});
+                        {makeOverviewService, makeShortEventService, makeCompletion});
 }
 
 void JobMachine::describe(CatalogEntry& entry) const

@@ -46,6 +46,7 @@ private:
     Env env_;
     Agent agent_;
     ServiceRouter router_;
+    std::shared_ptr<void> drillListener_;
     ControlOptions control_;
     std::unique_ptr<Log> log_;
     std::unique_ptr<Coordinator> coordinator_;

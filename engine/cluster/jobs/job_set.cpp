@@ -17,6 +17,7 @@ bool concernsMachines(const CommandBody& body)
 {
     const auto* const drill = std::get_if<DrillCommand>(&body);
     return (drill != nullptr && drill->kind == DrillKind::kKillLeader)
+           || (drill != nullptr && drill->kind == DrillKind::kKillNode && !drill->worker)
            || std::holds_alternative<DrainCommand>(body)
            || std::holds_alternative<CordonCommand>(body)
            || std::holds_alternative<TransferLeaderCommand>(body)
@@ -148,25 +149,26 @@ private:
 
     void removeDroppedBlobs()
     {
-        if (!keeper_ || isRemoving_ || set_.catalog_->version != keeper_->version()) return;
+        if (!keeper_ || removing_ > 0 || set_.catalog_->version != keeper_->version()) return;
+        std::vector<std::string> dropped;
         for (const auto& [key, value] : port_.log.state().blobs) {
             if (!key.starts_with(kJobBlobPrefix)) continue;
             std::uint64_t generation = 0;
             std::from_chars(key.data() + kJobBlobPrefix.size(), key.data() + key.size(),
                             generation);
-            if (set_.catalog_->ownerOfJob(generation) != nullptr) continue;
-            isRemoving_ = true;
-            return port_.log.propose(
-                BlobWritten{key, {}}, 0,
-                lifetime_.guard([this](const auto& /*outcome*/) { isRemoving_ = false; }));
+            if (set_.catalog_->ownerOfJob(generation) == nullptr) dropped.push_back(key);
         }
+        removing_ = dropped.size();
+        for (const std::string& key : dropped)
+            port_.log.propose(BlobWritten{key, {}}, 0,
+                              lifetime_.guard([this](const auto& /*outcome*/) { --removing_; }));
     }
 
     JobSet& set_;
     CoordinatorPort port_;
     std::unique_ptr<CatalogKeeper> keeper_;  // null: the stored catalog cannot be read
     std::shared_ptr<void> listener_;
-    bool isRemoving_ = false;
+    std::size_t removing_ = 0;  // blobs
     std::vector<CatalogEntry> entries_;
     Nanos listAt_{0};
     Lifetime lifetime_;

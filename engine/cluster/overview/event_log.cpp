@@ -23,10 +23,10 @@ std::map<std::uint64_t, BytesView> eventPages(const ControlState& state)
 
 }  // namespace
 
-EventLog::EventLog(const ControlState& state)
+EventLog::EventLog(const ControlState& state, std::size_t pages) : pages_(pages)
 {
-    const auto pages = eventPages(state);
-    if (!pages.empty()) std::tie(number_, page_) = *pages.rbegin();
+    const auto stored = eventPages(state);
+    if (!stored.empty()) std::tie(number_, page_) = *stored.rbegin();
 }
 
 void EventLog::add(const LoggedEvent& logged)
@@ -45,7 +45,7 @@ void EventLog::add(const LoggedEvent& logged)
         page_ += kept;
     }
     changed_[number_] = page_;
-    if (changed_.size() > kPagesMax) changed_.erase(changed_.begin());
+    if (changed_.size() > pages_) changed_.erase(changed_.begin());
 }
 
 std::vector<BlobWritten> EventLog::takeChanges()
@@ -53,7 +53,7 @@ std::vector<BlobWritten> EventLog::takeChanges()
     std::vector<BlobWritten> blobs;
     for (const auto& [number, entries] : std::exchange(changed_, {})) {
         BlobWritten& blob = blobs.emplace_back();
-        blob.key = kEventPageKey + std::to_string(number % kPagesMax);
+        blob.key = kEventPageKey + std::to_string(number % pages_);
         appendVarint(blob.value, kEventPageVersion);
         appendVarint(blob.value, number);
         blob.value += entries;

@@ -19,8 +19,8 @@ public:
     static constexpr std::size_t kPageBytes = 2U << 10U;
     static constexpr std::size_t kTextBytesMax = 1024;
 
-    // Continues the newest page of the state.
-    explicit EventLog(const ControlState& state);
+    // Continues the newest page of the state, in a ring of `pages` blobs.
+    explicit EventLog(const ControlState& state, std::size_t pages = kPagesMax);
 
     void add(const LoggedEvent& logged);
     // The pages that have changed since the last call, oldest first.
@@ -30,6 +30,7 @@ public:
     static std::vector<LoggedEvent> read(const ControlState& state);
 
 private:
+    std::size_t pages_;
     std::uint64_t number_ = 0;  // of the newest page
     Bytes page_;                // its entries
     std::map<std::uint64_t, Bytes> changed_;

@@ -172,8 +172,8 @@ private:
 
 class EventService final : public CoordinatorService {
 public:
-    explicit EventService(const CoordinatorPort& port)
-        : view_(port.view), log_(port.log), events_(port.log.state())
+    EventService(const CoordinatorPort& port, std::size_t pages)
+        : view_(port.view), log_(port.log), events_(port.log.state(), pages)
     {
         const std::vector<LoggedEvent> all = EventLog::read(log_.state());
         for (std::size_t i = all.size() - std::min(all.size(), kEventsShown); i < all.size(); ++i) {
@@ -220,7 +220,12 @@ std::unique_ptr<CoordinatorService> makeOverviewService(const CoordinatorPort& p
 
 std::unique_ptr<CoordinatorService> makeEventService(const CoordinatorPort& port)
 {
-    return std::make_unique<EventService>(port);
+    return std::make_unique<EventService>(port, EventLog::kPagesMax);
+}
+
+std::unique_ptr<CoordinatorService> makeShortEventService(const CoordinatorPort& port)
+{
+    return std::make_unique<EventService>(port, 3);
 }
 
 }  // namespace foreshard

@@ -8,5 +8,7 @@ namespace foreshard {
 
 std::unique_ptr<CoordinatorService> makeOverviewService(const CoordinatorPort& port);
 std::unique_ptr<CoordinatorService> makeEventService(const CoordinatorPort& port);
+// Keeps fewer events, for the jobs of the catalog: they share the control log's 1,000 blobs.
+std::unique_ptr<CoordinatorService> makeShortEventService(const CoordinatorPort& port);
 
 }  // namespace foreshard

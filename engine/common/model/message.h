@@ -109,7 +109,7 @@ struct EdgeReport {
     LogIndex holdsVersion = 0;
     std::vector<HeldFrames> held = {};
     std::vector<EdgeStageReport> stages = {};
-    bool awaitsInput = false;  // see RoundCore::awaitsInput()
+    bool awaitsInput = false;  // see RoundCore::Standing
 };
 // Where a shard's slots change: between its last frame of an epoch before `since` and the first
 // behind that. A state from in front of it is worked on there, whoever replays the frames.

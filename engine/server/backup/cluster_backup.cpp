@@ -4,6 +4,7 @@
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/directory/sink_binding.h"
 #include "engine/job/edit/control_snapshot.h"
+#include "engine/server/backup/catalog_backup.h"
 #include "engine/server/backup/run_backup.h"
 #include "engine/server/machine/blocking_calls.h"
 #include "engine/server/partition/partition_options.h"
@@ -119,7 +120,9 @@ Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
     return job;
 }
 
-Status backUpCluster(const ClusterBackup& request)
+namespace {
+
+Status backUpDeployedJob(const ClusterBackup& request)
 {
     const Roster& roster = request.here.roster;
     if (awaitsUpgrade(roster))
@@ -141,6 +144,42 @@ Status backUpCluster(const ClusterBackup& request)
     if (!status.ok() && asked && request.stops)
         request.say("the sources may be stopped: `foreshard cluster resume` starts them again");
     return status;
+}
+
+Status createBackupFolder(const std::string& path)
+{
+    FS_TRY_STATUS(checkEmptyFolder(path, "--to"));
+    PosixDisk disk;
+    disk.keepPrivate(path);
+    return disk.createDirectories(path);
+}
+
+}  // namespace
+
+Status backUpCluster(const ClusterBackup& request)
+{
+    const Roster& roster = request.here.roster;
+    const bool isCatalogOnly = request.isCatalogOnly || roster.awaitsJob;
+    if (isCatalogOnly && request.stops)
+        return Error{Errc::kInvalid, "--stop applies only to a deployed job"}.withAdvice("omit it");
+    if (!request.here.self.is(MachineRole::kControl)) {
+        const Error missing =
+            Error{Errc::kReadOnly, "this machine does not store the catalog"}.withAdvice(
+                "run the command on a control machine to save it");
+        if (isCatalogOnly) return missing;
+        if (roster.partitions > 0) request.say(missing.message);
+        return backUpDeployedJob(request);
+    }
+    FS_TRY_STATUS(isCatalogOnly ? checkEmptyFolder(request.to, "--to")
+                                : backUpDeployedJob(request));
+    FS_TRY(const JobCatalog catalog, storedCatalog(request.folder));
+    if (!isCatalogOnly)
+        return catalog.objects.empty() ? Status{} : backUpCatalog(catalog, roster, request.to);
+    if (catalog.objects.empty())
+        return Error{Errc::kInvalid, roster.awaitsJob ? "the cluster has no job and no object"
+                                                      : "the catalog has no object"};
+    FS_TRY_STATUS(createBackupFolder(request.to));
+    return backUpCatalog(catalog, roster, request.to);
 }
 
 }  // namespace foreshard

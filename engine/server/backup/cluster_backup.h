@@ -14,7 +14,8 @@ struct ClusterBackup {
     bool stops = false;                 // the sources stay stopped
     bool withHistory = false;           // all the input that the logs retain
     bool withOlderCheckpoints = false;  // for `ctl restore`
-    Nanos patience = 60s;               // for the savepoint
+    bool isCatalogOnly = false;
+    Nanos patience = 60s;  // for the savepoint
     // Sends a command to the leader; a refusal is an error. Any thread.
     std::function<Result<CommandReply>(const Command&)> ask;
     std::function<void(const std::string&)> say;
@@ -27,6 +28,7 @@ Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::stri
 // Copies the partition logs up to the savepoint into `request.to`. The checkpoints stay in the
 // cluster's repository, so the result is valid only as long as the savepoint.
 Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut);
+// Saves the deployed job, and on a control machine the catalog.
 Status backUpCluster(const ClusterBackup& request);
 
 }  // namespace foreshard

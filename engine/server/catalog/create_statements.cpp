@@ -162,6 +162,17 @@ private:
 
     Status readFunction()
     {
+        for (const CatalogObject& one : scope_.catalog.objects) {
+            if (one.kind == ObjectKind::kSecret || replaced_ != 0) continue;
+            const Tokens words = tokensOf(one.definition);
+            for (std::size_t i = 0; i + 1 < words.size(); ++i)
+                if (words[i].isName() && words[i + 1].is("(")
+                    && pg::sameName(words[i].text, object_.name))
+                    return refusedAt(
+                        at_.at,
+                        "hiding a built-in function that " + scope_.catalog.titleOf(one) + " calls",
+                        "choose another name");
+        }
         const Tokens rest = in_.takeUntil({});
         object_.definition = textOf(rest);
         addCalledFunctions(rest);

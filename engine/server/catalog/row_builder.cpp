@@ -90,6 +90,9 @@ std::optional<Result<Bytes>> RowBuilder::cellOfLiteral(std::size_t column,
     if (literal.is("null")) return codec_.nullCell(column);
     const bool isString = literal.kind == Token::Kind::kString;
     const bool isParameter = isString && literal.sql.starts_with('(');
+    if ((isString || literal.kind == Token::Kind::kNumber)
+        && codec_.isNumberForTime(column, literal.text))
+        return sql::planner::located(literal.at, codec_.cellOfText(column, literal.text, {}));
     const bool isPlain =
         (isString && literal.sql.starts_with('\''))
         || (type.isNumber() && (isParameter || literal.kind == Token::Kind::kNumber))

@@ -70,6 +70,13 @@ Status resolveConflicts(RowEdits& edits, const Conflict& conflict, const RowCode
     return {};
 }
 
+std::string idempotencyKeyOf(const StatementScope& scope)
+{
+    const pg::Settings::Values& settings = scope.context.settings.values();
+    const auto key = settings.find("idempotency_key");
+    return key == settings.end() ? "" : key->second;
+}
+
 // Returns the number of rows, with those that an earlier attempt with the same idempotency key has
 // stored. `request` tells such an attempt from other rows.
 Result<std::uint64_t> insertRows(RowBuilder& rows, const Conflict& conflict, BytesView request,
@@ -78,13 +85,11 @@ Result<std::uint64_t> insertRows(RowBuilder& rows, const Conflict& conflict, Byt
     TableWrite write;
     FS_TRY(write.edits, rows.take());
     std::uint64_t stored = 0;
-    const pg::Settings::Values& settings = scope.context.settings.values();
-    if (const auto key = settings.find("idempotency_key");
-        key != settings.end() && !key->second.empty()) {
+    if (const std::string key = idempotencyKeyOf(scope); !key.empty()) {
         if (scope.context.isInTransaction)
             return Error{Errc::kUnsupported, "idempotency_key does not apply in a transaction"}
                 .withAdvice("send the statement without BEGIN, or RESET idempotency_key");
-        write.key = textHash(key->second) | 1U;
+        write.key = textHash(key) | 1U;
         write.id = (textHash(request) ^ write.key) | 1U;
         FS_TRY(const std::shared_ptr<PushedTable> open, scope.cluster.tableOf(table));
         FS_TRY(const std::uint64_t last, open->progressOf(write, scope.context.mayWait));
@@ -155,10 +160,15 @@ Tokens takeInsertedQuery(StatementReader& in)
 Status forEachTuple(StatementReader& in,
                     const std::function<Status(const std::vector<Tokens>&, const Token&)>& take)
 {
+    std::size_t width = 0;
     do {
         const Token& at = in.peek();
         FS_TRY(const Tokens tuple, in.parenthesized());
-        FS_TRY_STATUS(take(splitAtCommas(tuple), at));
+        const std::vector<Tokens> values = splitAtCommas(tuple);
+        if (const std::size_t last = std::exchange(width, values.size()); last > 0 && last != width)
+            return errorAt(at, SqlState::kSyntaxError, "the lists of VALUES differ in length",
+                           "give each row the same columns");
+        FS_TRY_STATUS(take(values, at));
     } while (in.accept({","}));
     return {};
 }
@@ -198,6 +208,9 @@ Result<RowChange> RowChange::read(StatementReader& in, bool isUpdate, const Stat
         const Token& target = in.peek();
         FS_TRY(const std::string column, in.name());
         FS_TRY(change.assigned.emplace_back(), change.rows.columnNamed(column, target));
+        if (std::ranges::count(change.assigned, change.assigned.back()) > 1)
+            return errorAt(target, SqlState::kSyntaxError,
+                           "column \"" + column + "\" is assigned twice", "remove one");
         FS_TRY_STATUS(in.expect({"="}));
         const ColumnDefinition& definition = change.rows.definitionOf(change.assigned.back());
         Tokens value = in.takeUntil({",", "from", "where", "returning"});
@@ -215,7 +228,32 @@ Result<RowChange> RowChange::read(StatementReader& in, bool isUpdate, const Stat
     return change;
 }
 
-// A row whose key changes is deleted before any is inserted, so that keys can be exchanged.
+// `moves` change their rows' keys. Each row is written under its new key before its old key is
+// overwritten or deleted, so an interrupted write loses none, except within a cycle of keys.
+void appendMoves(const RowEdits& moves, const RowCodec& codec, RowEdits& edits)
+{
+    std::map<Bytes, std::size_t> byOldKey;
+    for (std::size_t i = 0; i < moves.size(); ++i)
+        byOldKey[codec.keyOf(moves[i].before)] = i;
+    std::vector<bool> isWritten(moves.size());
+    std::vector<bool> isOverwritten(moves.size());
+    for (std::size_t first = 0; first < moves.size(); ++first) {
+        RowEdits chain;
+        for (std::size_t i = first; !isWritten[i];) {
+            isWritten[i] = true;
+            chain.push_back({{}, moves[i].after});
+            const auto displaced = byOldKey.find(codec.keyOf(moves[i].after));
+            if (displaced == byOldKey.end()) break;
+            i = displaced->second;
+            isOverwritten[i] = true;
+            chain.back().before = moves[i].before;
+        }
+        std::move(chain.rbegin(), chain.rend(), std::back_inserter(edits));
+    }
+    for (std::size_t i = 0; i < moves.size(); ++i)
+        if (!isOverwritten[i]) edits.push_back({moves[i].before});
+}
+
 Result<std::uint64_t> changeRows(StatementReader& in, bool isUpdate, const StatementScope& scope)
 {
     FS_TRY(const RowChange change, RowChange::read(in, isUpdate, scope));
@@ -238,16 +276,15 @@ Result<std::uint64_t> changeRows(StatementReader& in, bool isUpdate, const State
             FS_TRY(cells[column], codec.cellOfValue(column, values.columns[old.size() + i]));
         }
         FS_TRY(edit.after, isUpdate ? change.rows.rowOf(cells) : Bytes());
-        if (isUpdate && codec.keyOf(edit.after) != codec.keyOf(row))
-            moved.push_back({{}, std::exchange(edit.after, {})});
-        edits.push_back(std::move(edit));
+        const bool moves = isUpdate && codec.keyOf(edit.after) != codec.keyOf(row);
+        (moves ? moved : edits).push_back(std::move(edit));
     }
     if (!moved.empty()) {
         FS_TRY(RowsByKey existing, rowsWithKeysOf(moved, change.table, scope));
-        for (const RowEdit& edit : edits)
-            if (edit.after.empty()) existing.erase(codec.keyOf(edit.before));
+        for (const RowEdit& edit : moved)
+            existing.erase(codec.keyOf(edit.before));
         FS_TRY_STATUS(resolveConflicts(moved, {}, codec, std::move(existing)));
-        std::ranges::move(moved, std::back_inserter(edits));
+        appendMoves(moved, codec, edits);
     }
     FS_TRY_STATUS(scope.transaction.add(change.table, {std::move(edits)}));
     return keys.size();
@@ -293,6 +330,9 @@ Result<std::string> runInsert(const Tokens& statement, StatementReader& in,
 
 Result<std::string> runUpdate(StatementReader& in, const StatementScope& scope)
 {
+    if (!idempotencyKeyOf(scope).empty())
+        return Error{Errc::kUnsupported, "idempotency_key does not apply to UPDATE"}.withAdvice(
+            "RESET idempotency_key");
     FS_TRY(const std::uint64_t count, changeRows(in, true, scope));
     return "UPDATE " + std::to_string(count);
 }

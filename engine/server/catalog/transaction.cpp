@@ -139,14 +139,21 @@ Status Transaction::storeRows(const JobCatalog& catalog, bool& hasChanged, const
     for (const CatalogObject& table : catalog.objects)
         if (table.stream != 0 && (isNew(table) || rows_.contains(table.stream)))
             tables.emplace(isNew(table) ? 0 : shapeOf(table).primaryKey.empty() ? 2 : 1, &table);
+    // Once one table has changed, a cancellation would leave a part of the transaction.
+    auto persistsUntil = std::chrono::steady_clock::time_point::min();
+    const MayWait mayContinue = [&] {
+        return std::chrono::steady_clock::now() < persistsUntil ? Status{} : mayWait();
+    };
     for (const auto& [rank, table] : tables) {
         FS_TRY(const std::shared_ptr<PushedTable> rows, cluster_.tableOf(*table));
         const std::string task = "write to " + catalog.titleOf(*table);
         if (isNew(*table)) FS_TRY_STATUS(rows->create(mayWait).during(task));
         if (!rows_.contains(table->stream)) continue;
         FS_TRY(writtenEnds_[table->stream],
-               rows->write(rows_.at(table->stream).write, mayWait).during(task));
+               rows->write(rows_.at(table->stream).write, mayContinue).during(task));
         hasChanged = hasChanged || !isNew(*table);
+        if (hasChanged)
+            persistsUntil = std::chrono::steady_clock::now() + PushedTable::Options().persistsFor;
     }
     return {};
 }

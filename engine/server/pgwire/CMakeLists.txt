@@ -1,6 +1,6 @@
 # The PostgreSQL protocol server of --pg-listen.
 fs_find_deferred_library(SSL libssl)
-find_library(CIVETWEB_LIBRARY civetweb REQUIRED)
+fs_find_deferred_library(MICROHTTPD libmicrohttpd)
 fs_add_module(server_pgwire
     SOURCES catalog.cpp catalog_objects.cpp catalog_rows.cpp catalog_tables.cpp catalog_types.cpp
         catalog_rewrite.cpp catalog_source.cpp names.cpp prepare_query.cpp
@@ -10,6 +10,6 @@ fs_add_module(server_pgwire
         socket_channel.cpp system_tables.cpp table_reader.cpp value_writer.cpp values.cpp wire.cpp
     DEPENDS fs_server_views
     PRIVATE_DEPENDS cppzmq fs_engine_env_zmq PkgConfig::SSL PkgConfig::CRYPTO PkgConfig::SODIUM
-        ${CIVETWEB_LIBRARY})
+        PkgConfig::MICROHTTPD)
 fs_embed_text(fs_server_pgwire kPgCatalogText ${CMAKE_CURRENT_SOURCE_DIR}/catalog.sql)
 fs_embed_text(fs_server_pgwire kPgCatalogTablesText ${CMAKE_CURRENT_SOURCE_DIR}/catalog_tables.sql)

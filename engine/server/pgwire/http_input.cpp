@@ -1,17 +1,20 @@
 #include "engine/server/pgwire/http_input.h"
 
+#include "engine/common/env/real/posix_disk.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/encoding/logical_values.h"
 #include "engine/server/pgwire/commands.h"
 #include "engine/server/pgwire/session.h"
 
-#include <civetweb.h>
+#include <fcntl.h>
+#include <microhttpd.h>
+#include <netdb.h>
 
 namespace foreshard::pg {
 namespace {
 
 constexpr std::size_t kBodyBytesMax = 16U << 20U;
-constexpr std::uint32_t kHttpThreadsMax = 16;
+constexpr unsigned kHttpSilenceSeconds = 10;
 constexpr BytesView kTablesPath = "/tables/";
 
 struct HttpReply {
@@ -40,11 +43,62 @@ int httpStatusOf(const Error& error)
     return mayPass ? 503 : 400;
 }
 
-std::string headerOf(const mg_connection* connection, const char* name)
+std::string headerOf(MHD_Connection* connection, const char* name)
 {
-    const char* const value = mg_get_header(connection, name);
+    const char* const value = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, name);
     return value != nullptr ? value : "";
 }
+
+std::string originOf(MHD_Connection* connection)
+{
+    const auto* const info =
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
+    std::array<char, NI_MAXHOST> host{};
+    if (info != nullptr)
+        getnameinfo(info->client_addr, sizeof(sockaddr_in6), host.data(), host.size(), nullptr, 0,
+                    NI_NUMERICHOST);
+    return host.data();
+}
+
+MHD_Result sendReply(MHD_Connection* connection, HttpReply reply)
+{
+    reply.body += '\n';
+    const std::unique_ptr<MHD_Response, void (*)(MHD_Response*)> response(
+        MHD_create_response_from_buffer(reply.body.size(), reply.body.data(),
+                                        MHD_RESPMEM_MUST_COPY),
+        MHD_destroy_response);
+    if (!response) return MHD_NO;
+    MHD_add_response_header(response.get(), "Content-Type", "application/json");
+    if (reply.status == 401)
+        MHD_add_response_header(response.get(), "WWW-Authenticate", R"(Basic realm="foreshard")");
+    return MHD_queue_response(connection, static_cast<unsigned>(reply.status), response.get());
+}
+
+HttpReply bodyTooLarge()
+{
+    return refusalOf(
+        413, "the body has more than " + std::to_string(kBodyBytesMax) + " bytes: divide it");
+}
+
+// A request whose headers are accepted.
+struct HttpUpload {
+    explicit HttpUpload(QueryMemory& memory) : reservation(memory) {}
+
+    void add(BytesView part)
+    {
+        if (failure) return;
+        body += part;
+        const Status fits = reservation.reserve(body.size());
+        if (!fits.ok()) failure = refusalOf(503, fits.error());
+        if (body.size() > kBodyBytesMax) failure = bodyTooLarge();
+    }
+
+    Cursor reservation;
+    RowInput input;
+    Settings::Values settings;
+    Bytes body;
+    std::optional<HttpReply> failure;  // is sent after the rest of the body
+};
 
 // Nothing: the type is not supported.
 std::optional<RowInput> inputOfType(const std::string& contentType)
@@ -57,46 +111,39 @@ std::optional<RowInput> inputOfType(const std::string& contentType)
     return std::nullopt;
 }
 
-class CivetInput final : public HttpInput {
+class HttpDaemon final : public HttpInput {
 public:
-    explicit CivetInput(Options options) : options_(std::move(options)) {}
-    ~CivetInput() override
+    explicit HttpDaemon(Options options) : options_(std::move(options)) {}
+    ~HttpDaemon() override
     {
         isStopping_ = true;
-        if (server_ != nullptr) mg_stop(server_);
+        if (daemon_ != nullptr) MHD_stop_daemon(daemon_);
     }
 
-    Status open()
+    Status open(const UniqueFd& socket)
     {
-        const std::string port = options_.address + (options_.tls ? "s" : "");
-        const std::string threads =
-            std::to_string(std::min(options_.limits.connections, kHttpThreadsMax));
-        std::array<const char*, 11> settings = {"listening_ports",
-                                                port.c_str(),
-                                                "num_threads",
-                                                threads.c_str(),
-                                                "enable_keep_alive",
-                                                "yes",
-                                                "request_timeout_ms",
-                                                "10000",
-                                                "tcp_nodelay",
-                                                "1",
-                                                nullptr};
-        mg_callbacks callbacks{};
-        callbacks.begin_request = [](mg_connection* connection) {
-            return static_cast<CivetInput*>(mg_get_request_info(connection)->user_data)
-                ->serve(connection);
-        };
-        callbacks.log_message = [](const mg_connection*, const char*) { return 1; };
-        callbacks.external_ssl_ctx = [](void** context, void* self) {
-            *context = static_cast<CivetInput*>(self)->options_.tls.get();
-            return *context != nullptr ? 1 : 0;
-        };
-        mg_init_library(options_.tls ? MG_FEATURES_TLS : MG_FEATURES_DEFAULT);
-        server_ = mg_start(&callbacks, this, settings.data());
-        if (server_ != nullptr) return {};
-        return Error{Errc::kBusy, "--http-listen " + options_.address + ": cannot listen there"}
-            .withAdvice("use a free port on an address of this machine");
+        unsigned flags = MHD_USE_THREAD_PER_CONNECTION | MHD_USE_POLL_INTERNAL_THREAD | MHD_USE_ITC;
+        std::vector<MHD_OptionItem> items = {
+            {MHD_OPTION_CONNECTION_LIMIT, options_.limits.connections, nullptr},
+            {MHD_OPTION_CONNECTION_TIMEOUT, kHttpSilenceSeconds, nullptr}};
+        if (!options_.limits.certificate.empty()) {
+            flags |= MHD_USE_TLS;
+            FS_TRY(certificate_, PosixDisk().readWhole(options_.limits.certificate));
+            FS_TRY(key_, PosixDisk().readWhole(options_.limits.key));
+            items.push_back({MHD_OPTION_HTTPS_MEM_CERT, 0, certificate_.data()});
+            items.push_back({MHD_OPTION_HTTPS_MEM_KEY, 0, key_.data()});
+            items.push_back({MHD_OPTION_HTTPS_PRIORITIES, 0, ciphers_.data()});
+        }
+        // The daemon closes its descriptor.
+        items.push_back(
+            {MHD_OPTION_LISTEN_SOCKET, fcntl(socket.get(), F_DUPFD_CLOEXEC, 0), nullptr});
+        items.push_back({MHD_OPTION_END, 0, nullptr});
+        daemon_ = MHD_start_daemon(flags, 0, nullptr, nullptr, &HttpDaemon::receive, this,
+                                   MHD_OPTION_NOTIFY_COMPLETED, &HttpDaemon::forget, nullptr,
+                                   MHD_OPTION_ARRAY, items.data(), MHD_OPTION_END);
+        if (daemon_ != nullptr) return {};
+        return Error{Errc::kInvalid, "--http-listen: the server cannot start"}.withAdvice(
+            "check that --pg-cert and --pg-key are PEM files");
     }
 
     void start(CatalogAccess& catalog, ViewStore& deployed) override
@@ -106,24 +153,40 @@ public:
     }
 
 private:
-    int serve(mg_connection* connection)
+    // Is called for the headers, for each part of the body, and at its end.
+    static MHD_Result receive(void* self, MHD_Connection* connection, const char* path,
+                              const char* method, const char* /*version*/, const char* part,
+                              std::size_t* partBytes, void** state)
     {
-        const HttpReply reply = answer(connection);
-        // The body of a refused request may be unread.
-        if (reply.status != 200) mg_disable_connection_keep_alive(connection);
-        const std::string text =
-            "HTTP/1.1 " + std::to_string(reply.status) + ' '
-            + mg_get_response_code_text(connection, reply.status)
-            + (reply.status == 401 ? "\r\nWWW-Authenticate: Basic realm=\"foreshard\"" : "")
-            + (reply.status != 200 ? "\r\nConnection: close" : "")
-            + "\r\nContent-Type: application/json\r\nContent-Length: "
-            + std::to_string(reply.body.size() + 1) + "\r\n\r\n" + reply.body + '\n';
-        mg_write(connection, text.data(), text.size());
-        return reply.status;
+        HttpDaemon& daemon = *static_cast<HttpDaemon*>(self);
+        if (*state == nullptr) {
+            auto upload = std::make_unique<HttpUpload>(daemon.options_.memory);
+            if (const auto refusal = daemon.admit(connection, method, path, *upload))
+                return sendReply(connection, *refusal);
+            *state = upload.release();
+            return MHD_YES;
+        }
+        HttpUpload& upload = *static_cast<HttpUpload*>(*state);
+        if (*partBytes > 0) {
+            upload.add({part, std::exchange(*partBytes, 0)});
+            return MHD_YES;
+        }
+        if (upload.failure) return sendReply(connection, *upload.failure);
+        const Result<std::uint64_t> rows = daemon.store(upload.input, upload.body, upload.settings);
+        return sendReply(connection,
+                         rows.ok() ? HttpReply{200, R"({"rows":)" + std::to_string(*rows) + '}'}
+                                   : refusalOf(httpStatusOf(rows.error()), rows.error()));
+    }
+
+    static void forget(void* /*self*/, MHD_Connection* /*connection*/, void** state,
+                       MHD_RequestTerminationCode /*reason*/)
+    {
+        const std::unique_ptr<HttpUpload> ended(
+            static_cast<HttpUpload*>(std::exchange(*state, nullptr)));
     }
 
     // Empty if the login is wrong.
-    std::string userOf(const mg_connection* connection) const
+    std::string userOf(MHD_Connection* connection) const
     {
         const std::string header = headerOf(connection, "Authorization");
         const std::size_t space = header.find(' ');
@@ -131,14 +194,14 @@ private:
         const Bytes login = fromBase64(BytesView(header).substr(space + 1)).value_or("");
         std::string user = login.substr(0, login.find(':'));
         if (options_.users.hasPassword(user, login.substr(login.find(':') + 1))) return user;
-        options_.logFailedLogin(mg_get_request_info(connection)->remote_addr, user,
-                                "authentication");
+        options_.logFailedLogin(originOf(connection), user, "authentication");
         return {};
     }
 
-    HttpReply answer(mg_connection* connection)
+    // Returns a refusal, or prepares `upload`.
+    std::optional<HttpReply> admit(MHD_Connection* connection, BytesView method,
+                                   const std::string& path, HttpUpload& upload) const
     {
-        const mg_request_info& request = *mg_get_request_info(connection);
         if (catalog_ == nullptr)
             return refusalOf(503, "the machine is starting, or its cluster has no partitions");
         const std::string user = userOf(connection);
@@ -148,9 +211,8 @@ private:
                              "authentication");
         if (!options_.users.isOperator(user))
             return refusalOf(403, "this login is read-only: log in as a user of --pg-operators");
-        const std::string path = request.local_uri != nullptr ? request.local_uri : "";
         if (!path.starts_with(kTablesPath)) return refusalOf(404, "use POST /tables/NAME");
-        if (BytesView(request.request_method) != "POST") return refusalOf(405, "use POST");
+        if (method != "POST") return refusalOf(405, "use POST");
         std::optional<RowInput> input = inputOfType(headerOf(connection, "Content-Type"));
         if (!input || !headerOf(connection, "Content-Encoding").empty())
             return refusalOf(415,
@@ -160,39 +222,12 @@ private:
         const std::size_t dot = name.find('.');
         input->table = {name.substr(0, dot)};
         if (dot != std::string::npos) input->table.push_back(name.substr(dot + 1));
-        Cursor reservation(options_.memory);
-        Bytes body;
-        if (const HttpReply failure = readBody(connection, reservation, body);
-            failure.status != 200)
-            return failure;
-        const Result<std::uint64_t> rows =
-            store(*input, body,
-                  {{"user", user}, {"idempotency_key", headerOf(connection, "Idempotency-Key")}});
-        if (!rows.ok()) return refusalOf(httpStatusOf(rows.error()), rows.error());
-        return {200, R"({"rows":)" + std::to_string(*rows) + '}'};
-    }
-
-    static HttpReply readBody(mg_connection* connection, Cursor& reservation, Bytes& body)
-    {
-        const HttpReply tooLarge = refusalOf(
-            413, "the body has more than " + std::to_string(kBodyBytesMax) + " bytes: divide it");
-        const long long announced = mg_get_request_info(connection)->content_length;
-        if (announced > static_cast<long long>(kBodyBytesMax)) return tooLarge;
-        if (sameName(headerOf(connection, "Expect"), "100-continue")) {
-            constexpr BytesView kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
-            mg_write(connection, kContinue.data(), kContinue.size());
-        }
-        Bytes part(Wire::kBufferBytes, '\0');
-        int size = 0;
-        while ((size = mg_read(connection, part.data(), part.size())) > 0) {
-            body.append(part, 0, static_cast<std::size_t>(size));
-            if (body.size() > kBodyBytesMax) return tooLarge;
-            if (const Status fits = reservation.reserve(body.size()); !fits.ok())
-                return refusalOf(503, fits.error());
-        }
-        if (size < 0 || std::ssize(body) < announced)
-            return refusalOf(400, "the body is incomplete: send the request again");
-        return {};
+        upload.input = std::move(*input);
+        upload.settings = {{"user", user},
+                           {"idempotency_key", headerOf(connection, "Idempotency-Key")}};
+        const std::string announced = headerOf(connection, "Content-Length");
+        if (std::strtoull(announced.c_str(), nullptr, 10) > kBodyBytesMax) return bodyTooLarge();
+        return std::nullopt;
     }
 
     Result<std::uint64_t> store(const RowInput& input, BytesView body,
@@ -214,7 +249,10 @@ private:
     }
 
     Options options_;
-    mg_context* server_ = nullptr;
+    Bytes certificate_;
+    Bytes key_;
+    std::string ciphers_ = "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1";
+    MHD_Daemon* daemon_ = nullptr;
     std::atomic<CatalogAccess*> catalog_{nullptr};
     ViewStore* deployed_ = nullptr;
     std::atomic<bool> isStopping_{false};
@@ -222,10 +260,10 @@ private:
 
 }  // namespace
 
-Result<std::unique_ptr<HttpInput>> HttpInput::listen(Options options)
+Result<std::unique_ptr<HttpInput>> HttpInput::listen(UniqueFd socket, Options options)
 {
-    auto input = std::make_unique<CivetInput>(std::move(options));
-    FS_TRY_STATUS(input->open());
+    auto input = std::make_unique<HttpDaemon>(std::move(options));
+    FS_TRY_STATUS(input->open(socket));
     return {std::move(input)};
 }
 

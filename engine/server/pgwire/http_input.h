@@ -1,10 +1,10 @@
 #pragma once
 // The server of --http-listen, which stores the rows of POST /tables/NAME. It has the logins and
 // limits of --pg-listen.
+#include "engine/common/env/real/unique_fd.h"
 #include "engine/server/pgwire/change_session.h"
 #include "engine/server/pgwire/login.h"
 #include "engine/server/pgwire/server.h"
-#include "engine/server/pgwire/socket_channel.h"
 
 namespace foreshard::pg {
 
@@ -12,17 +12,15 @@ class HttpInput {
 public:
     // The references outlive the server.
     struct Options {
-        std::string address;  // numeric
-        TlsContext tls;       // null: plain HTTP
-        const ServerOptions& limits;
+        const ServerOptions& limits;  // with a certificate, the server uses HTTPS
         const Users& users;
         QueryMemory& memory;
         std::function<void(const std::string& origin, const std::string& user, const char* cause)>
             logFailedLogin;
     };
 
-    // Requests are refused until start(). kBusy: the port is taken.
-    static Result<std::unique_ptr<HttpInput>> listen(Options options);
+    // Requests are refused until start().
+    static Result<std::unique_ptr<HttpInput>> listen(UniqueFd socket, Options options);
     virtual ~HttpInput() = default;
 
     // Both outlive the server.

@@ -54,7 +54,8 @@ char takeEscape(BytesView& data)
     return used > 0 ? static_cast<char>(code) : plain;
 }
 
-Result<InputValue> takeField(BytesView& data, const CopyFormat& format)
+// In COPY, as in PostgreSQL, a quote may also open in the middle of a field.
+Result<InputValue> takeField(BytesView& data, const CopyFormat& format, bool isCopy)
 {
     const BytesView written = data;
     InputValue value{InputKind::kText};
@@ -62,7 +63,7 @@ Result<InputValue> takeField(BytesView& data, const CopyFormat& format)
     while (!data.empty() && (isQuoted || !endsField(data, format.delimiterOrDefault()))) {
         const char c = data[0];
         data.remove_prefix(1);
-        if (!format.isCsv || c != '"') {
+        if (!format.isCsv || c != '"' || (!isCopy && written[0] != '"')) {
             value.text += !format.isCsv && c == '\\' && !data.empty() ? takeEscape(data) : c;
         } else if (isQuoted && data.starts_with('"')) {
             value.text += c;
@@ -75,6 +76,24 @@ Result<InputValue> takeField(BytesView& data, const CopyFormat& format)
     const bool isNull = written.substr(0, written.size() - data.size())
                         == format.null.value_or(format.isCsv ? "" : "\\N");
     return isNull ? InputValue{InputKind::kNull} : value;
+}
+
+// An object or array may be followed directly by the next one.
+BytesView takeOuterValue(BytesView& data)
+{
+    std::size_t end = 0;
+    bool isString = false;
+    for (std::size_t depth = 0; end < data.size();) {
+        const char c = data[end++];
+        if (c == '"') isString = !isString;
+        if (isString && c == '\\') ++end;
+        if (isString) continue;
+        if (c == '{' || c == '[') ++depth;
+        if ((c == '}' || c == ']') && depth-- <= 1) break;
+    }
+    const BytesView value = data.substr(0, end);
+    data.remove_prefix(value.size());
+    return value;
 }
 
 class InputReader {
@@ -155,7 +174,7 @@ private:
     {
         InputRow fields;
         while (fields.size() <= sql::planner::kRowColumnsMax) {
-            FS_TRY(fields.emplace_back(), takeField(data_, input_.format));
+            FS_TRY(fields.emplace_back(), takeField(data_, input_.format, !input_.isHeaderBinding));
             if (takeLineEnd(data_)) break;
             data_.remove_prefix(1);
         }
@@ -190,7 +209,7 @@ private:
             }
             if (data_.find_first_not_of(" \t\r\n") == BytesView::npos)
                 return std::optional<InputRow>();
-            const BytesView value = validator_.valueOf(takeJsonValue(data_));
+            const BytesView value = validator_.valueOf(takeOuterValue(data_));
             if (value.empty()) return invalid;
             array_ = JsonItems(value.starts_with('[') ? value : BytesView());
             if (!value.starts_with('[')) object = value;

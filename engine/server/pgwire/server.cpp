@@ -77,6 +77,17 @@ Result<ListenAddress> checkAddress(const std::string& flag, const std::string& w
     return ListenAddress{address, needsTls};
 }
 
+Result<UniqueFd> listenAt(const char* flag, const std::string& written,
+                          const ListenAddress& address)
+{
+    try {
+        return PeerDoor::listenAt("tcp://" + address.numeric);
+    } catch (const zmq::error_t& error) {
+        return error.num() == EINVAL ? malformedAddress(flag, written)
+                                     : zmqError(error, flag, address.numeric);
+    }
+}
+
 class ThreadedServer final : public Server {
 public:
     ThreadedServer(ServerOptions options, Users users)
@@ -109,18 +120,13 @@ public:
         if (!options_.certificate.empty()) {
             FS_TRY(tls_, loadTls(options_.certificate, options_.key));
         }
-        try {
-            listener_ = PeerDoor::listenAt("tcp://" + own.numeric);
-        } catch (const zmq::error_t& error) {
-            return error.num() == EINVAL ? malformedAddress("--pg-listen", options_.address)
-                                         : zmqError(error, "--pg-listen", own.numeric);
-        }
+        FS_TRY(listener_, listenAt("--pg-listen", options_.address, own));
         if (options_.httpAddress.empty()) return {};
         FS_TRY(const ListenAddress http,
                checkAddress("--http-listen", options_.httpAddress, options_));
-        FS_TRY(http_, HttpInput::listen({http.numeric, tls_, options_, users_, memory_,
-                                         std::bind_front(&ThreadedServer::logFailedLogin, this,
-                                                         "--http-listen")}));
+        FS_TRY(UniqueFd socket, listenAt("--http-listen", options_.httpAddress, http));
+        const auto log = std::bind_front(&ThreadedServer::logFailedLogin, this, "--http-listen");
+        FS_TRY(http_, HttpInput::listen(std::move(socket), {options_, users_, memory_, log}));
         return {};
     }
 

@@ -200,6 +200,12 @@ Result<std::uint64_t> PushedTable::write(const TableWrite& write, const MayWait&
     FS_TRY(const Lock lock, acquire(mayWait));
     std::size_t stored = 0;
     std::uint64_t doubtedFrom = UINT64_MAX;  // where an append without an acknowledgement began
+    Clock::time_point storedAt;
+    // A write that has begun ignores a cancellation, unless the broker stops responding.
+    const MayWait mayContinue = [&]() -> Status {
+        const bool hasBegun = doubtedFrom != UINT64_MAX;
+        return hasBegun && Clock::now() - storedAt < options_.persistsFor ? Status{} : mayWait();
+    };
     const auto attempt = [&]() -> Status {
         if (codec_.hasKey()) {
             FS_TRY_STATUS(catchUp(write.id));
@@ -214,17 +220,18 @@ Result<std::uint64_t> PushedTable::write(const TableWrite& write, const MayWait&
                          "another session has changed the same rows"}
                 .withAdvice("repeat the transaction");
         while (stored < messages.size()) {
-            FS_TRY_STATUS(mayWait());
+            FS_TRY_STATUS(mayContinue());
             const std::span<const Bytes> next = nextMessages(std::span(messages).subspan(stored));
-            doubtedFrom = end_;
+            if (std::exchange(doubtedFrom, end_) == UINT64_MAX) storedAt = Clock::now();
             FS_TRY(const std::size_t count, stream_->append(end_, next, write.key));
+            if (count > 0) storedAt = Clock::now();
             stored += count;
             end_ += count;
             if (count < next.size()) return stillWriting();
         }
         return {};
     };
-    const Status written = withRetries(mayWait, attempt);
+    const Status written = withRetries(mayContinue, attempt);
     if (written.ok()) return end_;
     if (written.error().code == Errc::kStale || doubtedFrom == UINT64_MAX) return written.error();
     return written.error().during("at least " + std::to_string(stored) + " of "

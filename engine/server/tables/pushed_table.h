@@ -25,6 +25,8 @@ public:
         // A write that stands still for this long has lost its writer.
         Nanos abandonedAfter = 3s;
         Nanos retryAfter = 10ms;
+        // How long after its last progress a begun write still ignores `mayWait`.
+        Nanos persistsFor = 20s;
     };
 
     PushedTable(sql::Output shape, std::unique_ptr<TableStream> stream, Options options)

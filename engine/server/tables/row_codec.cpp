@@ -81,11 +81,20 @@ Error RowCodec::misfit(std::size_t column, BytesView text, bool isParsed) const
     return sql::withState(state, error.withAdvice("correct the value"));
 }
 
+bool RowCodec::isNumberForTime(std::size_t column, BytesView text) const
+{
+    const TypeKind kind = table_.columns[column].type.kind;
+    text.remove_prefix(std::min(text.find_first_not_of(" +-"), text.size()));
+    return (kind == TypeKind::kTimestamp || kind == TypeKind::kDate)
+           && text.find_first_not_of("0123456789.eE+ ") == BytesView::npos;
+}
+
 Result<Bytes> RowCodec::cellOfText(std::size_t column, BytesView text, const TimeZone& zone) const
 {
     const sql::DataType type = table_.columns[column].type;
     sql::Column value{type};
     sql::ValueContext context;
+    if (isNumberForTime(column, text)) return misfit(column, text, false);
     if (!sql::appendParsedValue(value, text.empty() ? kZeroLengthText : text, context))
         return misfit(column, text, false);
     if (!sql::fitWrittenValue(value, 0, text)) return misfit(column, text, true);
@@ -102,7 +111,10 @@ Result<Bytes> RowCodec::cellOfJson(std::size_t column, BytesView value, const Ti
     if (value == "null") return nullCell(column);
     sql::ValueContext context;
     const bool isJson = table_.columns[column].type.kind == TypeKind::kJson;
-    return cellOfText(column, isJson ? value : sql::json::textOf(value, context), zone);
+    const BytesView text = isJson ? value : sql::json::textOf(value, context);
+    // NUL and half of a surrogate pair are not characters.
+    if (value != R"("")" && isNull(text)) return misfit(column, value, false);
+    return cellOfText(column, text, zone);
 }
 
 Result<Bytes> RowCodec::cellOfValue(std::size_t column, const sql::Column& value) const

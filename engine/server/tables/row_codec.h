@@ -36,6 +36,8 @@ public:
     const sql::Output& table() const { return table_; }
     bool hasKey() const { return !table_.primaryKey.empty(); }
 
+    // Such a value is refused, because its unit is unknown.
+    bool isNumberForTime(std::size_t column, BytesView text) const;
     // These give one packed cell. kInvalid: the value does not fit the column's type. `zone`
     // applies to a time without an offset.
     Result<Bytes> cellOfText(std::size_t column, BytesView text, const TimeZone& zone) const;

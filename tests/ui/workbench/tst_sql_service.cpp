@@ -165,7 +165,7 @@ private Q_SLOTS:
                               {"INSERT INTO rates VALUES ('b', 7)"}})
                     .ok());
         QCOMPARE(orDie(s.sql->items(s.at(""))), (Words{"*.csv", "a.csv", "b.csv"}));
-        const CatalogEntry shop = orDie(s.sql->add(s.at("shop.db")));
+        const ui::CatalogEntry shop = orDie(s.sql->add(s.at("shop.db")));
         QCOMPARE(orDie(s.sql->items(shop.address)), Words{"rates"});
         const DeclaredTable files = s.declare(s.at(""), "*.csv");
         QCOMPARE(s.cells(files.statement + s.declare(shop.address, "rates", shop.roles[0]).statement

@@ -285,9 +285,10 @@ bool RoundCore::close()
     return changed;
 }
 
-std::pair<std::uint64_t, std::uint64_t> RoundCore::neededAndEnded() const
+RoundCore::Standing RoundCore::standing() const
 {
-    return {needed_, oldestEnded(rules_, stages_, started_)};
+    return {needed_, oldestEnded(rules_, stages_, started_),
+            !progress_.rounds.mayEndRound() && !pace_.hasStartedRound()};
 }
 
 bool RoundCore::isIdle() const

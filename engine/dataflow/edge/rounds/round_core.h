@@ -59,11 +59,14 @@ public:
     void abandon(std::uint64_t round);
     // No round is in flight, and none is needed or possible.
     bool isIdle() const;
-    // The run began inside a transaction or the loading of a table. The sink commits only at the
-    // end of a round, so outputs from before the start wait for more input.
-    bool awaitsInput() const { return !progress_.rounds.mayEndRound() && !pace_.hasStartedRound(); }
-    // The newest round that has frames, and the newest one that all stages have ended.
-    std::pair<std::uint64_t, std::uint64_t> neededAndEnded() const;
+    struct Standing {
+        std::uint64_t needed = 0;  // the newest round that has frames
+        std::uint64_t ended = 0;   // the newest round that all stages have ended
+        // The run began inside a transaction or the loading of a table. The sink commits only at
+        // the end of a round, so outputs from before the start wait for more input.
+        bool awaitsInput = false;
+    };
+    Standing standing() const;
     // Where the outputs' next rounds end at the earliest.
     std::vector<OutputRound> pending() const;
 

@@ -491,8 +491,8 @@ void StageDriver::closeTick(EdgeReport& report)
     rounds_.commits().repeat(rounds_.pending());
     sendToSink(rounds_.commits(), context_.env.network);
     report.stages = progress_.stages;
-    report.awaitsInput = rounds_.awaitsInput();
-    const auto [needed, ended] = rounds_.neededAndEnded();
+    const auto [needed, ended, awaitsInput] = rounds_.standing();
+    report.awaitsInput = awaitsInput;
     tables_.settle(progress_, needed, ended, confirmedN);
     report.source.tables = tables_.measure(context_.env.strand.now(), progress_.tables);
     if (shuffles_) shuffles_->describe(report.source, finished_);

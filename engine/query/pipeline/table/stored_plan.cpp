@@ -3,6 +3,7 @@
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/password_text.h"
 #include "engine/connectors/format/database_changes.h"
+#include "engine/connectors/format/source_uri.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/output_rows.h"
@@ -279,7 +280,8 @@ std::string optionWithPassword(const std::string& text)
         for (char& c : value)
             c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
         if ((holdsSecret(name) && value.find("${") == std::string::npos)
-            || hasSecretParameter(value) || hasSecretLogin(value))
+            || hasSecretParameter(value) || hasSecretParameter(percentDecoded(value))
+            || hasSecretLogin(value))
             return hasValueInName ? kHiddenValue : name;
     }
     return {};

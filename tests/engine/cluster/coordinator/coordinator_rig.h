@@ -4,42 +4,17 @@
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/partition/coordinator/coordinator_core.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
-#include "engine/cluster/partition/coordinator/worker_load.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/common/env/sim/world.h"
 #include "engine/common/wire/partition_codec.h"
 #include "engine/storage/control_log/control_member.h"
+#include "tests/engine/cluster/coordinator/metered_worker.h"
 
 #include <QByteArray>
 
 #include <set>
 
 namespace foreshard::test {
-
-// A worker that uses scripted shares of a processor.
-struct MeteredWorker {
-    ClusterSnapshot report(ClusterSnapshot engine)
-    {
-        const auto part = [](double share) {
-            return std::chrono::duration_cast<Nanos>(share * Agent::kSummaryEvery);
-        };
-        usage.at = usage.at + Agent::kSummaryEvery;
-        usage.processCpu += part(otherThreads + operatorCpu);
-        usage.operatorCpu += part(operatorCpu);
-        usage.operatorBusy += part(operatorCpu + waiting);
-        engine.flow.lagMs = engine.flow.inputLagMs = lagMs;
-        ClusterSnapshot summary = summarizeWorker(std::move(engine));
-        load.complete(summary, usage);
-        return summary;
-    }
-
-    double otherThreads = 0;
-    double operatorCpu = 0;
-    double waiting = 0;
-    std::int64_t lagMs = 0;
-    WorkerUsage usage = {};
-    WorkerLoad load = {};
-};
 
 struct WorkerScript {
     std::map<std::uint32_t, MeteredWorker> metered;  // the others report only their shards' load

@@ -104,7 +104,7 @@ sql::Output numbers(bool hasKey)
 std::unique_ptr<PushedTable> tableOn(Broker& broker, bool hasKey)
 {
     return std::make_unique<PushedTable>(numbers(hasKey), std::make_unique<FaultyStream>(broker),
-                                         PushedTable::Options{1U << 20U, 0s, 0s});
+                                         PushedTable::Options{1U << 20U, 0s, 0s, 0s});
 }
 
 Status mayAlwaysWait() { return {}; }
@@ -154,6 +154,23 @@ private Q_SLOTS:
             QVERIFY2(stored == expected, ("seed " + std::to_string(seed)).c_str());
             const sql::RowPages pages = tableOn(broker, hasKey)->read({}, mayAlwaysWait).value();
             QCOMPARE(sql::rowsOfPages(pages).size(), expected.size());
+        }
+    }
+
+    void aCancellation_storesAllRowsOrNone()
+    {
+        for (unsigned seed = 1; seed <= 100; ++seed) {
+            Broker broker{std::mt19937(seed)};
+            PushedTable table(numbers(false), std::make_unique<FaultyStream>(broker),
+                              {1U << 20U, 0s, 0s, 3600s});
+            TableWrite write{{}, 1};
+            for (std::uint64_t n = 1; n <= 20; ++n)
+                write.edits.push_back({{}, table.codec().cellOfText(0, "7", {}).value(), n});
+            unsigned calls = 0;
+            const auto written = table.write(write, [&]() -> Status {
+                return ++calls > seed % 3 ? Error{Errc::kTimeout, "canceled"} : Status{};
+            });
+            QCOMPARE(broker.stored.size(), written.ok() ? 20U : 0U);
         }
     }
 
