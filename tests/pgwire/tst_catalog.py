@@ -60,7 +60,8 @@ class Catalog(CatalogTest):
         self.assertNotIn("hidden", self.read("saved/catalog.sql"))
         self.call("cluster", "down")
         shutil.rmtree(self.cluster)
-        (self.folder / "copied.jsonl").unlink(missing_ok=True)
+        for written in self.folder.glob("copied.*"):
+            written.unlink()
         self.start_cluster()
         self.psql("\\set token again\n\\i saved/catalog.sql\n\\i saved/sinks.sql")
         self.assertEqual([self.rows(query) for query in queries], before)

@@ -66,8 +66,9 @@ Condition conditionOf(const Sighting& seen, const ClusterSnapshot* newest,
         return newest->source.end ? Condition::kFinished : Condition::kStopped;
     if (seen.ageMs > kLateAfterMs) return Condition::kLate;
     if (newest->job.phase == JobPhase::kNoJob)
-        return std::ranges::any_of(newest->catalog, &foreshard::CatalogEntry::hasJob) ? Condition::kRunning
-                                                                           : Condition::kNoJob;
+        return std::ranges::any_of(newest->catalog, &foreshard::CatalogEntry::hasJob)
+                   ? Condition::kRunning
+                   : Condition::kNoJob;
     if (newest->job.phase == JobPhase::kStopped) return Condition::kJobStopped;
     if (newest->state == EngineState::kStarting) return Condition::kStarting;
     if (newest->source.end) return Condition::kSourceEnded;

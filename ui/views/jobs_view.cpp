@@ -175,7 +175,7 @@ QWidget* makeJobFilter(EngineBridge& bridge, QWidget* parent)
             bridge.hooks()->openJob(box->currentData().toString());
     });
     auto refresh = [&bridge, holder, box, listed = QStringList()]() mutable {
-        const SnapshotPtr now = bridge.newest();
+        const SnapshotPtr& now = bridge.newest();
         QStringList names;
         for (std::size_t i = 0; now && i < now->catalog.size(); ++i)
             if (now->catalog[i].hasJob())

@@ -78,7 +78,7 @@ public:
             scope_.context.notice('"' + place.name + "\" already exists, skipping");
             return tagOf("create", *kind);
         }
-        FS_TRY_STATUS(isFree);
+        if (!isFree.ok()) return isFree.error();
         object_.kind = *kind;
         object_.schema = place.schema;
         object_.name = place.name;

@@ -42,7 +42,7 @@ Result<Users> usersOf(const ServerOptions& options)
         if (file.empty()) continue;
         const Result<Bytes> text = readSecretFile(file, flag);
         if (!text.ok()) return text.error().withCode(Errc::kInvalid);
-        FS_TRY_STATUS(users.addAll(*text, areOperators).during(flag + ' ' + file));
+        FS_TRY_STATUS(users.addAll(*text, areOperators).during((flag + ' ').append(file)));
     }
     if (!users.empty()) return users;
     return Error{Errc::kInvalid,

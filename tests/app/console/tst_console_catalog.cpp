@@ -60,7 +60,7 @@ private Q_SLOTS:
         QVERIFY(shows("spent"));
         const std::string other =
             rig.bridge(cluster).newest()->partitions.at(0).owner == "m0" ? "m1" : "m0";
-        rig.bridge(cluster).send(MovePartitionCommand{0, other}, {});
+        rig.bridge(cluster).send(MovePartitionCommand{0, other}, {}, {.confirmed = true});
         QVERIFY(eventually([&] {
             return rig.bridge(cluster).newest()->catalog.at(2).machines == std::vector{other};
         }));

@@ -285,12 +285,6 @@ bool RoundCore::close()
     return changed;
 }
 
-RoundCore::Standing RoundCore::standing() const
-{
-    return {needed_, oldestEnded(rules_, stages_, started_),
-            !progress_.rounds.mayEndRound() && !pace_.hasStartedRound()};
-}
-
 bool RoundCore::isIdle() const
 {
     const bool mayStart = progress_.rounds.mayEndRound() && !isAlone_;
@@ -298,7 +292,7 @@ bool RoundCore::isIdle() const
            && (!mayStart || std::max(needed_, startedElsewhere_) <= started_);
 }
 
-std::vector<OutputRound> RoundCore::pending() const
+RoundCore::Standing RoundCore::standing() const
 {
     std::vector<OutputRound> rounds;
     for (std::uint32_t i = 0; i < stages_.size(); ++i) {
@@ -310,7 +304,8 @@ std::vector<OutputRound> RoundCore::pending() const
         for (const ShardId id : stage.shards)
             round.ends.push_back({id, std::min(shards_.at(id).sent, outputLimit(i, id))});
     }
-    return rounds;
+    return {needed_, oldestEnded(rules_, stages_, started_),
+            !progress_.rounds.mayEndRound() && !pace_.hasStartedRound(), std::move(rounds)};
 }
 
 RoundMark RoundCore::markOf(std::size_t stage) const

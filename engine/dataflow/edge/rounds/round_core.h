@@ -65,10 +65,10 @@ public:
         // The run began inside a transaction or the loading of a table. The sink commits only at
         // the end of a round, so outputs from before the start wait for more input.
         bool awaitsInput = false;
+        std::vector<OutputRound> pending =
+            {};  // where the outputs' next rounds end at the earliest
     };
     Standing standing() const;
-    // Where the outputs' next rounds end at the earliest.
-    std::vector<OutputRound> pending() const;
 
     Shuffle& shuffle(std::size_t stage) { return stages_[stage].shuffle; }
     RoundMark markOf(std::size_t stage) const;

@@ -488,10 +488,10 @@ void StageDriver::closeTick(EdgeReport& report)
     const auto confirmedN = [this](ShardId shard) { return context_.backlog.settledN(shard); };
     watermarks_.probeSilent(confirmedN);
     if (rounds_.drain().isActive()) rounds_.drain().probeSilent(confirmedN);
-    rounds_.commits().repeat(rounds_.pending());
+    auto [needed, ended, awaitsInput, pending] = rounds_.standing();
+    rounds_.commits().repeat(std::move(pending));
     sendToSink(rounds_.commits(), context_.env.network);
     report.stages = progress_.stages;
-    const auto [needed, ended, awaitsInput] = rounds_.standing();
     report.awaitsInput = awaitsInput;
     tables_.settle(progress_, needed, ended, confirmedN);
     report.source.tables = tables_.measure(context_.env.strand.now(), progress_.tables);

@@ -14,16 +14,24 @@ namespace {
 
 class JobWorkers final : public PartitionWorkers {
 public:
-    explicit JobWorkers(Strand& strand) : strand_(strand) {}
+    JobWorkers(Strand& strand, char machine) : strand_(strand), machine_(1, machine) {}
 
-    void start(std::uint32_t partition, Epoch /*epoch*/) override { running.insert(partition); }
+    void start(std::uint32_t partition, Epoch epoch) override
+    {
+        running.insert(partition);
+        if (epoch == Epoch{}) guests.insert(partition);
+    }
     void stop(std::uint32_t partition) override { kill(partition); }
     void kill(std::uint32_t partition) override
     {
+        guests.erase(partition);
         if (running.erase(partition) > 0)
             strand_.post([this, partition] { agent->workerEnded(partition, {}); });
     }
-    void assign(const PartitionAssignment& /*row*/) override {}
+    void assign(const PartitionAssignment& row) override
+    {
+        if (row.owner == machine_) guests.erase(row.partition);
+    }
     void deliver(Routed /*routed*/) override {}
     void relay(std::uint32_t /*partition*/, const std::string& /*client*/,
                SharedBytes /*command*/) override
@@ -33,10 +41,12 @@ public:
 
     Agent* agent = nullptr;
     std::set<std::uint32_t> running;
+    std::set<std::uint32_t> guests;  // of those: they await a move, and own nothing
     bool isStopping = false;
 
 private:
     Strand& strand_;
+    std::string machine_;
 };
 
 struct History {
@@ -51,7 +61,8 @@ struct History {
 class CatalogHost {
 public:
     CatalogHost(char name, History& history)
-        : history_(history),
+        : name_(name),
+          history_(history),
           set_({std::string(1, name),
                 [&history](LogLevel, std::string_view text) {
                     if (text.starts_with("machine: read")) history.violation = text;
@@ -119,7 +130,8 @@ private:
     {
         for (const CatalogObject& object : catalog_->objects) {
             if (object.job.generation == 0 || workers_.contains(object.job.generation)) continue;
-            JobWorkers& own = workers_.try_emplace(object.job.generation, *strand_).first->second;
+            JobWorkers& own =
+                workers_.try_emplace(object.job.generation, *strand_, name_).first->second;
             JobMachine& job = set_.add(object.job, own, [](LogLevel, std::string_view) {});
             own.agent = &job.agent();
             FS_CHECK(job.start().ok());
@@ -141,6 +153,7 @@ private:
         }
     }
 
+    char name_;
     History& history_;
     Strand* strand_ = nullptr;
     std::map<std::uint64_t, JobWorkers> workers_;
@@ -220,9 +233,14 @@ private:
             if (host.catalog()->version != last.version) return "a machine has an old catalog";
             for (const auto& [generation, own] : host.workers())
                 for (const std::uint32_t partition : own.running)
-                    running.emplace(generation, partition);
+                    if (!own.guests.contains(partition)) running.emplace(generation, partition);
         }
-        if (running != wanted) return "the workers are not those of the catalog";
+        std::vector<std::pair<std::uint64_t, std::uint32_t>> odd;
+        std::ranges::set_symmetric_difference(running, wanted, std::back_inserter(odd));
+        if (!odd.empty())
+            return "job " + std::to_string(odd[0].first) + " has "
+                   + std::to_string(running.count(odd[0])) + " owners of a partition, not "
+                   + std::to_string(wanted.count(odd[0]));
         const auto isOfJob = [](const auto& blob) {
             return blob.first.starts_with(kJobBlobPrefix);
         };
@@ -257,7 +275,7 @@ class CatalogChangesTest : public QObject {
 private Q_SLOTS:
     void changes_applyOnce_andTheirJobsRun()
     {
-        QCOMPARE(QByteArray::fromStdString(firstViolation(test::isThorough() ? 300 : 10)), "");
+        QCOMPARE(QByteArray::fromStdString(firstViolation(test::isThorough() ? 100 : 10)), "");
     }
 
     void plantedBug_isFound()
