@@ -188,8 +188,11 @@ void NetworkLink::onMessage(const Bytes& message)
             survivor_.heardAt = strand_->now();
             return;
         }
-        if (!std::holds_alternative<CommandReply>(*decoded)) survivor_.status = nullptr;
-        if (!survivor_.status) {
+        const auto* const refusal = std::get_if<CommandReply>(&*decoded);
+        if (refusal == nullptr) survivor_.status = nullptr;
+        // The link to a job that no longer exists counts as lost.
+        const bool isJobGone = refusal != nullptr && !refusal->ok && !to_.job.empty();
+        if (!survivor_.status && !isJobGone) {
             lastHeard_ = strand_->now();
             heard_ = true;
         }

@@ -57,7 +57,7 @@ std::vector<HelpGroup> jobOptionGroups()
 std::vector<HelpGroup> ctlGroups()
 {
     return {
-        {"Job commands", "status stages operators tail locate events samples stop"},
+        {"Job commands", "status jobs stages operators tail locate events samples stop"},
         {"On-call commands",
          "diagnosis incidents logs test-alert support-bundle safe-to-stop prepare-stop"},
         {"Shard commands", "shards move split merge isolate rescale standby"},

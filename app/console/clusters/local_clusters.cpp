@@ -21,10 +21,11 @@ constexpr char kMachineFiles[] =
     "FORMAT LOCK LEFT DRILL ask.sock ctl.sock control raft roster member.begun joining "
     "stream.partitioned partitions generations log.ends next next.lock tasks provisioner "
     "history.sqlite history.sqlite-shm history.sqlite-wal machine.log machine.log.1 "
-    "next.generation predictor.log keys incidents incidents.unreadable";
+    "next.generation predictor.log keys incidents incidents.unreadable jobs";
 // The mark of a cluster's folder comes last, so that an interrupted deletion can be repeated.
 constexpr char kClusterFiles[] =
-    "nats nats.conf nats.pid nats.log nats.log.1 checkpoints console layout up.lock";
+    "nats nats.conf nats.pid nats.log nats.log.1 checkpoints console operators pgpass layout "
+    "up.lock";
 
 // Also deletes the folder if it is then empty.
 Status deleteNamed(const std::string& folder, const QString& names)

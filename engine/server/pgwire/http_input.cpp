@@ -154,6 +154,7 @@ public:
 
 private:
     // Is called for the headers, for each part of the body, and at its end.
+    // NOLINTNEXTLINE(readability-function-size): the library defines the parameters
     static MHD_Result receive(void* self, MHD_Connection* connection, const char* path,
                               const char* method, const char* /*version*/, const char* part,
                               std::size_t* partBytes, void** state)
