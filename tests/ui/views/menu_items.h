@@ -31,6 +31,7 @@ constexpr Tested kTested[] = {
     {"Machines", kTabsTest},
     {"Drills", kTabsTest},
     {"Versions", kTabsTest},
+    {"Jobs", kTabsTest},
     {"Board", kTabsTest},
     {"Timeline", kTabsTest},
     {"Heatmap", kTabsTest},
