@@ -1,4 +1,5 @@
 // What a client of --pg-listen sends, before and after its login.
+#include "engine/connectors/broker/whole_writes.h"
 #include "engine/server/pgwire/login.h"
 #include "engine/server/pgwire/row_input.h"
 #include "engine/server/pgwire/session.h"
@@ -180,7 +181,8 @@ void runPushedRows(BytesView input)
                                                            : codec.nullCell(i));
             row += cell;
         }
-        FS_CHECK(codec.editOf(codec.messageOf({{}, row}, {})).value().after == row);
+        FS_CHECK(codec.editOf(WriteMark().text() + codec.messageAfterMark({{}, row})).value().after
+                 == row);
         return {};
     };
     static_cast<void>(pg::readInputRows(rows, input.substr(1), table.columns, take));

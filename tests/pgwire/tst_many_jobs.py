@@ -1,5 +1,6 @@
 """The jobs and tables of a catalog stay exact while machines and the broker fail."""
 import collections
+import contextlib
 import itertools
 import json
 import signal
@@ -143,6 +144,34 @@ class ManyJobs(JobsTest):
         self.assertEqual(stopped.end(signal.SIGTERM), 0)
         self.await_running()
         self.assert_exact(writers, ["early", "divided", "late"], ["copy"])
+
+    def stored_bytes(self):
+        return sum(path.stat().st_size for path in
+                   self.broker.folder.rglob("FS_table_*/msgs/*.blk"))
+
+    def test_a_machine_that_fails_during_a_write_leaves_none_of_its_rows(self):
+        self.rows(f"""
+            CREATE TABLE events (writer int, n int);
+            CREATE MATERIALIZED VIEW early AS {TOTALS};
+            CREATE SINK copy FROM events WITH (path = '{self.folder}/copy.jsonl')""")
+        self.await_running()
+        lost = self.machines[1]
+        client = self.client(lost)
+        self.wait_for(lambda: len(self.rows("SHOW OBJECTS", on=client)) == 3)
+
+        def insert():
+            with contextlib.suppress(psycopg.OperationalError):
+                client.execute("INSERT INTO events SELECT 7, n FROM generate_series(1, 300000) n")
+        thread = threading.Thread(target=insert)
+        thread.start()
+        self.wait_for(lambda: self.stored_bytes() > 100_000)
+        lost.end()
+        thread.join()
+        self.rows(f"CREATE MATERIALIZED VIEW late AS {TOTALS}")
+        self.assertEqual(self.rows("TABLE late") + self.rows("TABLE events"), [])
+        self.assert_exact([Writer(self, 0)], ["early", "late"], ["copy"])
+        self.rows("INSERT INTO events VALUES (8, 1)")
+        self.assertEqual(self.rows("SELECT count FROM late WHERE writer = 8"), [(1,)])
 
     def test_machines_agree_on_keys_and_names(self):
         self.rows("CREATE TABLE counters (k int PRIMARY KEY, n int);"

@@ -105,6 +105,7 @@ Status takeOption(const Option& option, FeedOptions& out)
                                          + nameAdvice(name, known)};
     if (name.starts_with("partition")) return {};  // see partitioningOf()
     if (name == "replay") return choose(option, "false|true", out.replay);
+    if (name == "whole-writes") return choose(option, "false|true", out.ranges.wholeWrites);
     if (name == "format") return takeFormat(option, out);
     if (name == "registry") return takeRegistry(option, out);
     if (name == "reader-schema") return takeReaderSchema(option, out);

@@ -30,6 +30,7 @@ enum class OnLoss : std::uint8_t {
 struct NatsRanges {
     NameRange streams;
     NameRange subjects;
+    bool wholeWrites = false;  // the streams are those of pushed tables
 };
 
 struct RegistryOptions {

@@ -58,6 +58,23 @@ std::string_view headerOf(natsMsg* message, const char* name)
     return textOf(value);
 }
 
+std::vector<NatsDelivery> decided(std::vector<NatsDelivery> arrived,
+                                  WholeWrites<NatsDelivery>& writes)
+{
+    std::vector<NatsDelivery> out;
+    const auto take = [&out](NatsDelivery one, bool isWhole) {
+        out.emplace_back(std::move(one)).isAbandoned = !isWhole;
+    };
+    for (NatsDelivery& one : arrived) {
+        const natsMsg* const message = one.message.get();
+        const WriteMark mark = WriteMark::of(
+            {natsMsg_GetData(message), static_cast<std::size_t>(natsMsg_GetDataLength(message))});
+        const std::uint64_t position = one.sequence - 1;
+        writes.add(position, mark, std::move(one), take);
+    }
+    return out;
+}
+
 }  // namespace
 
 Error subjectNotInStream(const std::string& subject, const std::string& stream)
@@ -181,7 +198,12 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pull(Nanos patience)
         return wanted_.filtersHere
                && !subjectsOverlap(wanted_.subject, textOf(natsMsg_GetSubject(one.message.get())));
     });
-    return out;
+    return wanted_.wholeWrites ? decided(std::move(out), writes_) : std::move(out);
+}
+
+std::optional<std::uint64_t> NatsConsumer::firstPending() const
+{
+    return writes_.held().empty() ? std::nullopt : std::optional(writes_.held().front().sequence);
 }
 
 void NatsConsumer::measurePace(const std::vector<NatsDelivery>& deliveries)
@@ -298,7 +320,8 @@ Result<std::optional<std::uint64_t>> NatsConsumer::askIfDrained()
     sent_ = info->Delivered.Consumer;
     noteExpiry(*info);
     const bool drained = sent_ == received_ && info->NumPending == 0;
-    return drained ? std::optional(info->Delivered.Stream + 1) : std::nullopt;
+    if (!drained) return std::optional<std::uint64_t>();
+    return std::optional(firstPending().value_or(info->Delivered.Stream + 1));
 }
 
 void NatsConsumer::acknowledge(std::uint64_t sequence)

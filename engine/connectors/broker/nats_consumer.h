@@ -5,6 +5,7 @@
 #include "engine/connectors/broker/feed.h"
 #include "engine/connectors/broker/nats_inbox.h"
 #include "engine/connectors/broker/pull_pace.h"
+#include "engine/connectors/broker/whole_writes.h"
 
 #include <deque>
 #include <memory>
@@ -20,6 +21,7 @@ struct NatsDelivery {
     std::uint64_t number = 0;    // of the consumer's deliveries
     std::int64_t timeNanos = 0;
     std::uint64_t pending = 0;  // messages that the consumer had left
+    bool isAbandoned = false;   // see WholeWrites
 };
 
 Error subjectNotInStream(const std::string& subject, const std::string& stream);
@@ -34,6 +36,7 @@ public:
         jsOptions* patience = nullptr;  // for open(); null: kNatsPatience
         bool filtersHere = false;       // the server delivers every subject
         Nanos readPeriod{0};            // see PullPace
+        bool wholeWrites = false;       // see WholeWrites
     };
     static Result<std::unique_ptr<NatsConsumer>> open(const NatsClient& client, Wanted wanted);
     ~NatsConsumer();
@@ -42,6 +45,8 @@ public:
     std::uint64_t firstNew() const { return firstNew_; }
     // What has arrived; waits for the first.
     Result<std::vector<NatsDelivery>> pull(Nanos patience);
+    // The first sequence of an unfinished write, which pull() holds back.
+    std::optional<std::uint64_t> firstPending() const;
     // Until pull() has to be called again for its next request. Nothing: a request is open.
     std::optional<Nanos> timeToRequest() const;
     // Asks the server. When all that it has was pulled: the sequence that it looks at next.
@@ -88,6 +93,7 @@ private:
     bool isShortRequest_ = false;
     FeedClock::time_point answerDue_;
     std::deque<Receipt> receipts_;
+    WholeWrites<NatsDelivery> writes_;
     struct {
         FeedClock::time_point since;  // unset without a backlog
         std::size_t messages = 0;

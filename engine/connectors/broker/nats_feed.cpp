@@ -72,8 +72,12 @@ private:
 
     bool isAttached() const { return durable_ || replay_; }
     bool sharesStream() const { return id_.number != PartitionId::kWhole; }
-    // The messages of other subjects are no backlog.
-    std::uint64_t end() const { return subject_.empty() ? bounds_.end : subjectEnd_; }
+    // The messages of other subjects, and those of an unfinished write, are no backlog.
+    std::uint64_t end() const
+    {
+        const std::uint64_t stored = subject_.empty() ? bounds_.end : subjectEnd_;
+        return isAttached() ? consumer().firstPending().value_or(stored) : stored;
+    }
     std::uint64_t next() const { return out_.partitions()[*index_].place.next; }
     NatsConsumer& consumer() const { return replay_ ? *replay_ : *durable_; }
     JetStreamQueries queries() const { return {*client_, id_.topic}; }
@@ -179,6 +183,7 @@ Status NatsReader::attach()
     if (options_.finishAtEnd) stopAt_ = std::min(stopAt_.value_or(end), end);
     NatsConsumer::Wanted wanted{id_.topic, subject_, {}, next(), outage_.election.options()};
     wanted.readPeriod = options_.periods.read;
+    wanted.wholeWrites = options_.ranges.wholeWrites;
     if (!options_.group.empty()) {
         NatsConsumer::Wanted named = wanted;
         named.durable = options_.group + (sharesStream() ? '-' + std::to_string(id_.number) : "");
@@ -305,7 +310,7 @@ Status NatsReader::look()
     subjectEnd_ = std::min(subjectEnd_, bounds_.end);
     FS_TRY_STATUS(passTo(std::min(*drainedAt, bounds_.end)));
     if (next() < bounds_.end && !isAtEnd()) FS_TRY_STATUS(passUndelivered());
-    drained_ = next() >= bounds_.end;
+    drained_ = next() >= bounds_.end || consumer().firstPending();
     // The stored place keeps to the newer half of the stream, away from retention.
     const std::uint64_t stored = std::max(bookmarked_, out_.partitions()[*index_].place.behindLast);
     if (stored >= std::midpoint(bounds_.end, bounds_.first)) return {};
@@ -340,6 +345,10 @@ Status NatsReader::take(const std::vector<NatsDelivery>& deliveries)
             FS_TRY_STATUS(passTo(delivery.sequence));
         }
         if (delivery.sequence != next() || isAtEnd()) continue;
+        if (delivery.isAbandoned) {
+            out_.passTo(*index_, delivery.sequence + 1);
+            continue;
+        }
         describe(delivery);
         out_.add(*index_, message_);
     }

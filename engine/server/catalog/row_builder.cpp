@@ -215,7 +215,7 @@ Status RowBuilder::evaluate()
     for (const std::vector<Bytes>& cells : std::exchange(open_, {})) {
         FS_TRY(Bytes row, rowOf(cells));
         bytes_ += sizeof(RowEdit) + row.size();
-        rows_.push_back({{}, std::move(row), rows_.size() + 1});
+        rows_.push_back({{}, std::move(row)});
     }
     if (bytes_ > scope_->context.memory.bytesMax)
         return Error{Errc::kNoSpace, "the statement's rows need too much memory"}.withAdvice(

@@ -77,8 +77,8 @@ std::string idempotencyKeyOf(const StatementScope& scope)
     return key == settings.end() ? "" : key->second;
 }
 
-// Returns the number of rows, with those that an earlier attempt with the same idempotency key has
-// stored. `request` tells such an attempt from other rows.
+// Returns the number of rows, also if an earlier attempt with the same idempotency key has stored
+// them. `request` tells such an attempt from other rows.
 Result<std::uint64_t> insertRows(RowBuilder& rows, const Conflict& conflict, BytesView request,
                                  const CatalogObject& table, const StatementScope& scope)
 {
@@ -92,9 +92,8 @@ Result<std::uint64_t> insertRows(RowBuilder& rows, const Conflict& conflict, Byt
         write.key = textHash(key) | 1U;
         write.id = (textHash(request) ^ write.key) | 1U;
         FS_TRY(const std::shared_ptr<PushedTable> open, scope.cluster.tableOf(table));
-        FS_TRY(const std::uint64_t last, open->progressOf(write, scope.context.mayWait));
-        stored =
-            std::erase_if(write.edits, [last](const RowEdit& edit) { return edit.number <= last; });
+        FS_TRY(stored, open->storedEdits(write, scope.context.mayWait));
+        if (stored > 0) write.edits.clear();
     }
     if (rows.codec().hasKey()) {
         FS_TRY(RowsByKey existing, rowsWithKeysOf(write.edits, table, scope));
@@ -228,32 +227,6 @@ Result<RowChange> RowChange::read(StatementReader& in, bool isUpdate, const Stat
     return change;
 }
 
-// `moves` change their rows' keys. Each row is written under its new key before its old key is
-// overwritten or deleted, so an interrupted write loses none, except within a cycle of keys.
-void appendMoves(const RowEdits& moves, const RowCodec& codec, RowEdits& edits)
-{
-    std::map<Bytes, std::size_t> byOldKey;
-    for (std::size_t i = 0; i < moves.size(); ++i)
-        byOldKey[codec.keyOf(moves[i].before)] = i;
-    std::vector<bool> isWritten(moves.size());
-    std::vector<bool> isOverwritten(moves.size());
-    for (std::size_t first = 0; first < moves.size(); ++first) {
-        RowEdits chain;
-        for (std::size_t i = first; !isWritten[i];) {
-            isWritten[i] = true;
-            chain.push_back({{}, moves[i].after});
-            const auto displaced = byOldKey.find(codec.keyOf(moves[i].after));
-            if (displaced == byOldKey.end()) break;
-            i = displaced->second;
-            isOverwritten[i] = true;
-            chain.back().before = moves[i].before;
-        }
-        std::move(chain.rbegin(), chain.rend(), std::back_inserter(edits));
-    }
-    for (std::size_t i = 0; i < moves.size(); ++i)
-        if (!isOverwritten[i]) edits.push_back({moves[i].before});
-}
-
 Result<std::uint64_t> changeRows(StatementReader& in, bool isUpdate, const StatementScope& scope)
 {
     FS_TRY(const RowChange change, RowChange::read(in, isUpdate, scope));
@@ -284,7 +257,9 @@ Result<std::uint64_t> changeRows(StatementReader& in, bool isUpdate, const State
         for (const RowEdit& edit : moved)
             existing.erase(codec.keyOf(edit.before));
         FS_TRY_STATUS(resolveConflicts(moved, {}, codec, std::move(existing)));
-        appendMoves(moved, codec, edits);
+        for (RowEdit& edit : moved)
+            edits.push_back({std::exchange(edit.before, {})});
+        std::ranges::move(moved, std::back_inserter(edits));
     }
     FS_TRY_STATUS(scope.transaction.add(change.table, {std::move(edits)}));
     return keys.size();

@@ -71,10 +71,7 @@ Status Transaction::add(const CatalogObject& table, TableWrite write)
     }
     OwnRows& own = rows_.at(table.stream);
     const std::size_t first = own.write.edits.size();
-    for (RowEdit& edit : write.edits) {
-        if (write.key == 0) edit.number = own.write.edits.size() + 1;
-        own.write.edits.push_back(std::move(edit));
-    }
+    std::ranges::move(write.edits, std::back_inserter(own.write.edits));
     own.index(first);
     steps_.push_back({{}, table.stream, first, bytes});
     return {};
@@ -111,10 +108,10 @@ sql::RowPages Transaction::withOwnRows(std::uint64_t stream, sql::RowPages commi
     return rows.take();
 }
 
-std::uint64_t Transaction::writtenEnd(std::uint64_t stream) const
+std::uint64_t Transaction::writtenTotal(std::uint64_t stream) const
 {
-    const auto found = writtenEnds_.find(stream);
-    return found == writtenEnds_.end() ? 0 : found->second;
+    const auto found = writtenTotals_.find(stream);
+    return found == writtenTotals_.end() ? 0 : found->second;
 }
 
 void Transaction::rollBack(std::size_t mark)
@@ -149,7 +146,7 @@ Status Transaction::storeRows(const JobCatalog& catalog, bool& hasChanged, const
         const std::string task = "write to " + catalog.titleOf(*table);
         if (isNew(*table)) FS_TRY_STATUS(rows->create(mayWait).during(task));
         if (!rows_.contains(table->stream)) continue;
-        FS_TRY(writtenEnds_[table->stream],
+        FS_TRY(writtenTotals_[table->stream],
                rows->write(rows_.at(table->stream).write, mayContinue).during(task));
         hasChanged = hasChanged || !isNew(*table);
         if (hasChanged)
@@ -170,7 +167,7 @@ Status Transaction::storeCatalog(const MayWait& mayWait)
                                                      &CatalogObject::stream);
                 FS_CHECK(table != catalog.objects.end());
                 FS_TRY(const std::shared_ptr<PushedTable> rows, cluster_.tableOf(*table));
-                FS_TRY(end, rows->end(mayWait));
+                FS_TRY(end, rows->total(mayWait));
             }
         }
         return {};

@@ -26,8 +26,8 @@ public:
     // The table's committed rows as this transaction has changed them.
     sql::RowPages withOwnRows(std::uint64_t stream, sql::RowPages committed,
                               const sql::WantedKeys& keys) const;
-    // How long the stream was after the connection's last committed write.
-    std::uint64_t writtenEnd(std::uint64_t stream) const;
+    // PushedTable::total() after the connection's last committed write.
+    std::uint64_t writtenTotal(std::uint64_t stream) const;
 
     std::size_t mark() const { return steps_.size(); }
     void rollBack(std::size_t mark);
@@ -60,7 +60,7 @@ private:
     std::map<std::uint64_t, OwnRows> rows_;  // by stream
     SharedJobCatalog base_;
     SharedJobCatalog draft_;  // base_ after the steps; null: to be computed
-    std::map<std::uint64_t, std::uint64_t> writtenEnds_;
+    std::map<std::uint64_t, std::uint64_t> writtenTotals_;
 };
 
 }  // namespace foreshard::catalog

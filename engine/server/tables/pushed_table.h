@@ -1,7 +1,9 @@
 #pragma once
 // PushedTable reads and writes one table without a connector. The table's stream orders the writes
-// of all machines. The rows are copied into memory only for reading, and to check a key. Any
-// thread; calls block, and meanwhile ask `mayWait` whether to give up.
+// of all machines, and each counts whole or not at all. The rows are copied into memory only for
+// reading, and to check a key. Any thread; calls block, and meanwhile ask `mayWait` whether to give
+// up.
+#include "engine/connectors/broker/whole_writes.h"
 #include "engine/query/adhoc/row_index.h"
 #include "engine/server/tables/row_codec.h"
 #include "engine/server/tables/table_stream.h"
@@ -22,7 +24,7 @@ class PushedTable {
 public:
     struct Options {
         std::uint64_t bytesMax = 0;  // of the rows in memory
-        // A write that stands still for this long has lost its writer.
+        // A writer waits this long for an unfinished write that makes no progress.
         Nanos abandonedAfter = 3s;
         Nanos retryAfter = 10ms;
         // How long after its last progress a begun write still ignores `mayWait`.
@@ -36,42 +38,55 @@ public:
 
     const RowCodec& codec() const { return codec_; }
     Status create(const MayWait& mayWait);
-    // The number of messages in the stream.
-    Result<std::uint64_t> end(const MayWait& mayWait);
+    // The number of edits in all whole writes, which is what a job counts as its records.
+    Result<std::uint64_t> total(const MayWait& mayWait);
     // With every write that was acknowledged before the call. kNoSpace.
     Result<sql::RowPages> read(const sql::WantedKeys& keys, const MayWait& mayWait);
     Result<ViewSnapshot> snapshot(const MayWait& mayWait);
 
-    // The number of the last stored edit of a write with an idempotency key; 0: none is stored.
-    // kInvalid: the key belongs to another write.
-    Result<std::uint64_t> progressOf(const TableWrite& write, const MayWait& mayWait);
-    // Stores each edit once, and returns end(). kStale: a row differs from its edit's `before`, and
-    // this call has stored nothing. After another error, some edits may be stored.
+    // The number of edits that are stored under the write's idempotency key; 0: none. kInvalid: the
+    // key belongs to another write.
+    Result<std::uint64_t> storedEdits(const TableWrite& write, const MayWait& mayWait);
+    // Returns total(). kStale: a row differs from its edit's `before`, and nothing is stored. After
+    // kTimeout or kIo, the write may be stored.
     Result<std::uint64_t> write(const TableWrite& write, const MayWait& mayWait);
 
 private:
     using Lock = std::unique_lock<std::timed_mutex>;
     using Clock = std::chrono::steady_clock;
 
+    // The end of the stream, as last seen.
+    struct Tail {
+        std::uint64_t end = 0;
+        WriteMark mark = {};  // of the last message
+        Clock::time_point since = Clock::now();
+
+        bool isWhole() const { return end >= mark.end; }
+        std::uint64_t total() const { return mark.total - (isWhole() ? 0 : mark.end - mark.begin); }
+    };
+    struct Writing;
+
     Result<Lock> acquire(const MayWait& mayWait);
     // Repeats `attempt` while it fails with kUnavailable.
     template <class Attempt>
     auto withRetries(const MayWait& mayWait, Attempt attempt) const -> decltype(attempt());
-    Status catchUp(std::uint64_t ownWrite);
+    Status findTail();
+    Status catchUp();
     Status apply(const std::vector<LogMessage>& messages);
     Bytes rowOf(const Bytes& key) const;
     bool matches(std::span<const RowEdit> edits) const;
-    Result<std::uint64_t> storedNumber(const TableWrite& write, std::uint64_t from);
+    Result<std::uint64_t> editsUnderKey(const TableWrite& write);
+    Result<bool> place(Writing& writing);
+    Status append(Writing& writing, const MayWait& mayWait);
 
     const RowCodec codec_;
     std::timed_mutex mutex_;  // guards the rest
     std::unique_ptr<TableStream> stream_;
     Options options_;
     sql::RowIndex rows_;
-    std::uint64_t applied_ = 0;  // the messages that rows_ has
-    WriteMark newest_;           // of those
-    Clock::time_point appliedAt_;
-    std::uint64_t end_ = 0;  // as last seen
+    std::uint64_t read_ = 0;  // the position after the messages in rows_ and unfinished_
+    WholeWrites<RowEdit> unfinished_;
+    Tail tail_;
 };
 
 }  // namespace foreshard

@@ -1,6 +1,7 @@
 #include "engine/server/tables/row_codec.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/connectors/broker/whole_writes.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/json_view.h"
@@ -11,14 +12,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 namespace foreshard {
 namespace {
 
 using sql::TypeKind;
 
-constexpr BytesView kMarkPrefix = R"({"_write":")";
 constexpr std::size_t kShownValueBytes = 60;
 
 Bytes packedCell(sql::Column column)
@@ -45,18 +44,6 @@ bool hasWrittenOffset(BytesView time)
 }
 
 }  // namespace
-
-WriteMark WriteMark::of(BytesView message)
-{
-    WriteMark mark;
-    if (!message.starts_with(kMarkPrefix)) return mark;
-    message.remove_prefix(kMarkPrefix.size());
-    for (std::uint64_t* const field : {&mark.write, &mark.number, &mark.left}) {
-        const char* const end = std::from_chars(message.begin(), message.end(), *field).ptr;
-        message = BytesView(std::min(end + 1, message.end()), message.end());
-    }
-    return mark;
-}
 
 bool RowCodec::isStorableName(const std::string& name)
 {
@@ -202,13 +189,11 @@ sql::CountedRow RowCodec::counted(BytesView row, std::int64_t copies) const
     return {sql::hashOfKey(keyOf(row)), row, copies};
 }
 
-Bytes RowCodec::messageOf(const RowEdit& edit, WriteMark mark) const
+Bytes RowCodec::messageAfterMark(const RowEdit& edit) const
 {
     const sql::RowBatch cells =
         unpackedRow(table_.columns, edit.after.empty() ? edit.before : edit.after);
-    Bytes message(kMarkPrefix);
-    message += std::to_string(mark.write) + ' ' + std::to_string(mark.number) + ' '
-               + std::to_string(mark.left) + '"';
+    Bytes message;
     if (hasKey())
         message += edit.after.empty()    ? R"(,"op":"d","before":)"
                    : edit.before.empty() ? R"(,"op":"c","after":)"
@@ -228,7 +213,7 @@ Result<RowEdit> RowCodec::editOf(BytesView message) const
 {
     const Error foreign{Errc::kCorrupt, "another program has published to the table's stream"};
     JsonItems members(message);
-    if (!message.starts_with(kMarkPrefix) || !members.next()) return foreign;
+    if (!message.starts_with(WriteMark::kPrefix) || !members.next()) return foreign;
     const bool deletes = hasKey() && members.next() && members.value() == R"("d")";
     if (hasKey()) members = JsonItems(members.next() ? members.value() : BytesView());
     Bytes row;

@@ -12,18 +12,8 @@ namespace foreshard {
 struct RowEdit {
     Bytes before = {};
     Bytes after = {};
-    std::uint64_t number = 0;  // ascends within a write
 };
 using RowEdits = std::vector<RowEdit>;
-
-// Where a message stands in its write.
-struct WriteMark {
-    std::uint64_t write = 0;
-    std::uint64_t number = 0;  // of its RowEdit
-    std::uint64_t left = 0;    // the messages that follow
-
-    static WriteMark of(BytesView message);
-};
 
 class RowCodec {
 public:
@@ -53,7 +43,8 @@ public:
     // Points into `row`.
     sql::CountedRow counted(BytesView row, std::int64_t copies) const;
 
-    Bytes messageOf(const RowEdit& edit, WriteMark mark) const;
+    // What follows WriteMark::text() in the message.
+    Bytes messageAfterMark(const RowEdit& edit) const;
     // A deletion has only `before`, and any other message only `after`. kCorrupt.
     Result<RowEdit> editOf(BytesView message) const;
 

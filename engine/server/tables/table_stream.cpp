@@ -57,7 +57,16 @@ public:
         return log_->read(from, kTableReadBytes, kTableReadWait);
     }
 
-    Result<Bytes> newestOf(std::uint64_t key) override
+    Result<Bytes> messageAt(std::uint64_t position) override
+    {
+        FS_TRY_STATUS(connect());
+        NatsMessage message;
+        FS_TRY_STATUS(check(js_GetMsg(Into(message), link_->jetStream(), spec_.name.c_str(),
+                                      position + 1, nullptr, nullptr)));
+        return Bytes(jetstream::payloadOf(message));
+    }
+
+    Result<LogMessage> newestOf(std::uint64_t key) override
     {
         FS_TRY_STATUS(connect());
         NatsMessage message;
@@ -65,8 +74,10 @@ public:
         const natsStatus status =
             js_GetLastMsg(Into(message), link_->jetStream(), spec_.name.c_str(),
                           subjectOf(key).c_str(), nullptr, &code);
-        if (code != JSNoMessageFoundErr) FS_TRY_STATUS(check(status));
-        return Bytes(jetstream::payloadOf(message));
+        if (code == JSNoMessageFoundErr) return LogMessage();
+        FS_TRY_STATUS(check(status));
+        return LogMessage{natsMsg_GetSequence(message.get()) - 1,
+                          Bytes(jetstream::payloadOf(message))};
     }
 
     Result<std::size_t> append(std::uint64_t end, std::span<const Bytes> messages,
@@ -169,7 +180,7 @@ public:
 
     std::string sourceOptions(std::uint64_t id) const override
     {
-        std::string text = "connector = 'nats'";
+        std::string text = "connector = 'nats', 'whole-writes' = 'true'";
         const auto add = [&text](const std::string& name, const std::string& value) {
             using sql::planner::inQuotes;
             if (!value.empty()) text += ", " + inQuotes(name, '\'') + " = " + inQuotes(value, '\'');

@@ -18,8 +18,10 @@ public:
     virtual Result<std::uint64_t> end() = 0;
     // Some messages from this position on; none if they take long to arrive.
     virtual Result<std::vector<LogMessage>> read(std::uint64_t from) = 0;
-    // The newest message that was appended with this key; empty if there is none.
-    virtual Result<Bytes> newestOf(std::uint64_t key) = 0;
+    // kUnavailable also if the position is not before end().
+    virtual Result<Bytes> messageAt(std::uint64_t position) = 0;
+    // The newest message that was appended with this key; without bytes if there is none.
+    virtual Result<LogMessage> newestOf(std::uint64_t key) = 0;
     // Stores a prefix of the messages at `end`, and none anywhere else. Returns how many were
     // acknowledged. More may be stored, until another message takes their place. `key` may be 0.
     virtual Result<std::size_t> append(std::uint64_t end, std::span<const Bytes> messages,

@@ -25,6 +25,7 @@ Connector natsConnector()
     source.usage = "nats:URL/STREAM";
     source.options.push_back({"consumer", "reports"});
     source.options.push_back({"subject", "orders.new"});
+    source.options.push_back({"whole-writes", "true"});
     source.uriOfTable = [](TableOptionReader& table) {
         std::string uri = brokerUriOfTable(table, "nats:" + table.need("url"), "stream");
         moveBrokerSourceOptions(table, uri);

@@ -5,6 +5,7 @@
 
 #include <deque>
 #include <random>
+#include <set>
 
 using namespace foreshard;
 
@@ -33,6 +34,7 @@ struct Broker {
     {
         for (; !late.empty() && happens(60); late.pop_front())
             store(late.front());
+        if (rival && happens(10)) std::exchange(rival, {})();
         return happens(10) ? Error{Errc::kUnavailable, "no reply"} : Status{};
     }
 
@@ -41,6 +43,7 @@ struct Broker {
     std::vector<Sent> stored = {};
     std::deque<Sent> late = {};
     std::uint64_t ids = 0;
+    std::function<void()> rival = {};  // runs once, between two requests of another writer
 };
 
 class FaultyStream final : public TableStream {
@@ -64,12 +67,18 @@ public:
         return messages;
     }
 
-    Result<Bytes> newestOf(std::uint64_t key) override
+    Result<Bytes> messageAt(std::uint64_t position) override
     {
         FS_TRY_STATUS(broker_.step());
-        Bytes newest;
-        for (const Sent& sent : broker_.stored)
-            if (sent.key == key) newest = sent.message;
+        return broker_.stored.at(position).message;
+    }
+
+    Result<LogMessage> newestOf(std::uint64_t key) override
+    {
+        FS_TRY_STATUS(broker_.step());
+        LogMessage newest;
+        for (std::size_t i = 0; i < broker_.stored.size(); ++i)
+            if (broker_.stored[i].key == key) newest = {i, broker_.stored[i].message};
         return newest;
     }
 
@@ -122,6 +131,26 @@ void writeThroughCrashes(Broker& broker, bool hasKey, const TableWrite& write)
     QVERIFY2(written.ok(), written.ok() ? "" : written.error().message.c_str());
 }
 
+TableWrite writeOf(std::uint64_t id, std::uint64_t rows)
+{
+    TableWrite write{{}, id};
+    while (write.edits.size() < rows) {
+        const std::string number = std::to_string(100 * id + write.edits.size());
+        write.edits.push_back({{}, RowCodec(numbers(false)).cellOfText(0, number, {}).value()});
+    }
+    return write;
+}
+
+std::multiset<Bytes> rowsIn(PushedTable& table)
+{
+    const sql::RowPages pages = table.read({}, mayAlwaysWait).value();
+    std::multiset<Bytes> rows;
+    for (const sql::CountedRow& row : sql::rowsOfPages(pages))
+        for (std::int64_t copy = 0; copy < row.copies; ++copy)
+            rows.emplace(row.packed);
+    return rows;
+}
+
 }  // namespace
 
 class PushedTableTest : public QObject {
@@ -133,28 +162,45 @@ private Q_SLOTS:
         for (unsigned seed = 1; seed <= 300; ++seed) {
             Broker broker{std::mt19937(seed)};
             const bool hasKey = seed % 2 == 0;
-            const RowCodec codec(numbers(hasKey));
-            std::vector<Bytes> expected;
-            for (std::uint64_t id = 1; id <= 10; ++id) {
-                TableWrite write{{}, id, broker.happens(50) ? id : 0};
-                for (std::uint64_t number = 1, rows = 1 + broker.random() % 6; number <= rows;
-                     ++number) {
-                    expected.push_back(
-                        codec.cellOfText(0, std::to_string(expected.size()), {}).value());
-                    write.edits.push_back({{}, expected.back(), number});
-                }
+            std::multiset<Bytes> expected;
+            const auto writeRows = [&](std::uint64_t id) {
+                TableWrite write = writeOf(id, 1 + broker.random() % 6);
+                write.key = broker.happens(50) ? id : 0;
+                for (const RowEdit& edit : write.edits)
+                    expected.insert(edit.after);
                 writeThroughCrashes(broker, hasKey, write);
+            };
+            for (std::uint64_t id = 1; id <= 10; ++id) {
+                broker.rival = [&, id] { writeRows(id + 10); };
+                writeRows(id);
             }
+            broker.rival = {};
             for (const Sent& sent : broker.late)
                 broker.store(sent);
-            std::vector<Bytes> stored;
-            stored.reserve(broker.stored.size());
-            for (const Sent& sent : broker.stored)
-                stored.push_back(codec.editOf(sent.message).value().after);
-            QVERIFY2(stored == expected, ("seed " + std::to_string(seed)).c_str());
-            const sql::RowPages pages = tableOn(broker, hasKey)->read({}, mayAlwaysWait).value();
-            QCOMPARE(sql::rowsOfPages(pages).size(), expected.size());
+            const auto reader = tableOn(broker, hasKey);
+            QVERIFY2(rowsIn(*reader) == expected, ("seed " + std::to_string(seed)).c_str());
+            QCOMPARE(reader->total(mayAlwaysWait).value(), expected.size());
         }
+    }
+
+    void theRowsOfACrashedWriter_appearTogetherOrNever()
+    {
+        std::size_t abandoned = 0;
+        for (unsigned seed = 1; seed <= 200; ++seed) {
+            Broker broker{std::mt19937(seed)};
+            const auto reader = tableOn(broker, seed % 2 == 0);
+            const auto crashes = [&]() -> Status {
+                return broker.happens(40) ? Error{Errc::kTimeout, "crashed"} : Status{};
+            };
+            for (std::uint64_t id = 1; id <= 10; ++id) {
+                const auto written = tableOn(broker, seed % 2 == 0)->write(writeOf(id, 7), crashes);
+                const std::multiset<Bytes> rows = rowsIn(*reader);
+                QVERIFY2(rows.size() % 7 == 0, ("seed " + std::to_string(seed)).c_str());
+                QVERIFY(!written.ok() || rows.count(writeOf(id, 1).edits[0].after) == 1);
+            }
+            abandoned += broker.stored.size() - rowsIn(*reader).size() > 0 ? 1U : 0U;
+        }
+        QVERIFY(abandoned > 100);
     }
 
     void aCancellation_storesAllRowsOrNone()
@@ -163,9 +209,7 @@ private Q_SLOTS:
             Broker broker{std::mt19937(seed)};
             PushedTable table(numbers(false), std::make_unique<FaultyStream>(broker),
                               {1U << 20U, 0s, 0s, 3600s});
-            TableWrite write{{}, 1};
-            for (std::uint64_t n = 1; n <= 20; ++n)
-                write.edits.push_back({{}, table.codec().cellOfText(0, "7", {}).value(), n});
+            const TableWrite write = writeOf(1, 20);
             unsigned calls = 0;
             const auto written = table.write(write, [&]() -> Status {
                 return ++calls > seed % 3 ? Error{Errc::kTimeout, "canceled"} : Status{};
@@ -180,9 +224,9 @@ private Q_SLOTS:
         const auto one = tableOn(broker, true);
         const Bytes row = one->codec().cellOfText(0, "7", {}).value();
         const Bytes other = one->codec().cellOfText(0, "8", {}).value();
-        QVERIFY(one->write({{{{}, row, 1}}, 1}, mayAlwaysWait).ok());
-        QVERIFY(tableOn(broker, true)->write({{{row, {}, 1}}, 2}, mayAlwaysWait).ok());
-        QCOMPARE(one->write({{{{}, other, 1}, {row, row, 2}}, 3}, mayAlwaysWait).error().code,
+        QVERIFY(one->write({{{{}, row}}, 1}, mayAlwaysWait).ok());
+        QVERIFY(tableOn(broker, true)->write({{{row, {}}}, 2}, mayAlwaysWait).ok());
+        QCOMPARE(one->write({{{{}, other}, {row, row}}, 3}, mayAlwaysWait).error().code,
                  Errc::kStale);
         QCOMPARE(broker.stored.size(), 2U);
     }
