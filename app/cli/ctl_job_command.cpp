@@ -105,7 +105,7 @@ std::string jobPlanLine(const JobChangePlan& plan)
     return nameOf(plan.method) + notes;
 }
 
-// The machines restart at a switch, so the cluster may be silent for a while.
+// The coordinator is replaced at a switch, so the cluster may be silent for a while.
 Result<std::string> awaitJobTask(const CtlConnection& ctl, std::uint64_t id)
 {
     const auto began = std::chrono::steady_clock::now();

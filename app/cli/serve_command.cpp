@@ -118,6 +118,7 @@ Status serve(ServeFlags& flags)
     if (flags.worker) return serveWorker(std::move(options), flags);
     options.log = logFor(options.verbose, {});
     FS_TRY(std::unique_ptr<pg::Server> server, pg::Server::listen(flags.serving));
+    if (!server) server = pg::Server::withoutAddress(flags.serving);
     options.pgServer = server.release();
     options.stopAsked = [asked = std::make_shared<bool>(false)] {
         return *asked = *asked || waitForSignal(0) != 0;

@@ -97,7 +97,7 @@ Status NetworkLink::open(ZmqNetwork& network)
 
 void NetworkLink::transmit(Command command)
 {
-    command.job = to_.job;
+    if (command.job.empty()) command.job = to_.job;
     network_->send(kName, to_.name, encode(command));
 }
 

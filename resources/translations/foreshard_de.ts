@@ -181,7 +181,7 @@
     <message><source>The cluster is checking the change…</source><translation>Der Cluster prüft die Änderung…</translation></message>
     <message><source>This replaces version %1, which is newer than the one that you opened.</source><translation>Dies ersetzt Version %1, die neuer ist als die von Ihnen geöffnete.</translation></message>
     <message><source>Waiting for the cluster…</source><translation>Warten auf den Cluster…</translation></message>
-    <message><source>Waiting for the cluster, whose machines restart at a switch…</source><translation>Warten auf den Cluster, dessen Maschinen beim Umschalten neu starten…</translation></message>
+    <message><source>Waiting for the cluster to switch…</source><translation>Warten auf das Umschalten des Clusters…</translation></message>
     <message><source>The change was not completed.</source><translation>Die Änderung wurde nicht abgeschlossen.</translation></message>
     <message><source>This cluster has no job yet. Its machines are on the Cluster page.</source><translation>Dieser Cluster hat noch keinen Job. Seine Maschinen stehen auf der Seite Cluster.</translation></message>
     <message><source>Write a job</source><translation>Job schreiben</translation></message>
@@ -2220,7 +2220,25 @@
     <message><source>Tables, views and sinks appear here when you create them with SQL, as an operator of --pg-listen.</source><translation>Hier erscheinen Tabellen, Views und Senken, die Sie als Operator über --pg-listen mit SQL anlegen.</translation></message>
     <message><source>Partition filter</source><translation>Partitionsfilter</translation></message>
     <message><source>Partition %1; number %2 on the command line.</source><translation>Partition %1; Nummer %2 auf der Kommandozeile.</translation></message>
-    <message><source>Partition %1 on %2</source><translation>Partition %1 auf %2</translation></message>
+    <message><source>Jobs appear here when you create materialized views or sinks with SQL.</source><translation>Jobs erscheinen hier, sobald Sie mit SQL materialisierte Sichten oder Senken anlegen.</translation></message>
+    <message><source>Board of all jobs</source><translation>Board aller Jobs</translation></message>
+    <message><source>Read-only. P: select partition</source><translation>Nur Lesen. P: Partition wählen</translation></message>
+    <message><source>Drag a partition to a machine.   P: select partition   M: move</source><translation>Ziehen Sie eine Partition auf eine Maschine.   P: Partition wählen   M: verschieben</translation></message>
+    <message><source>The cluster does not reply, so the outcome is unknown. Check what the statements have done before you repeat them.</source><translation>Der Cluster antwortet nicht, das Ergebnis ist daher unbekannt. Prüfen Sie die Wirkung der Anweisungen, bevor Sie sie wiederholen.</translation></message>
+    <message><source>Line %1: %2</source><translation>Zeile %1: %2</translation></message>
+    <message><source>Statement %1 failed. %2</source><translation>Anweisung %1 ist fehlgeschlagen. %2</translation></message>
+    <message><source>Run the statements on the cluster</source><translation>Die Anweisungen auf dem Cluster ausführen</translation></message>
+    <message><source>Run</source><translation>Ausführen</translation></message>
+    <message><source>They delete objects or rows for good.</source><translation>Sie löschen Objekte oder Zeilen endgültig.</translation></message>
+    <message><source>The statements are running…</source><translation>Die Anweisungen laufen…</translation></message>
+    <message><source>Done.</source><translation>Fertig.</translation></message>
+    <message><source>On the cluster's catalog</source><translation>Auf dem Katalog des Clusters</translation></message>
+    <message><source>Statements</source><translation>Anweisungen</translation></message>
+    <message><source>Open a cluster, and choose it in “Run on”.</source><translation>Öffnen Sie einen Cluster und wählen Sie ihn unter „Ausführen auf“.</translation></message>
+    <message><source>The cluster is open read-only. Only queries run.</source><translation>Der Cluster ist nur zum Lesen geöffnet. Es laufen nur Abfragen.</translation></message>
+    <message><source>All jobs</source><translation>Alle Jobs</translation></message>
+    <message><source>Deployed job</source><translation>Bereitgestellter Job</translation></message>
+    <message><source>%1, partition %2</source><translation>%1, Partition %2</translation></message>
     <message><source>Only shards of the same partition can be merged.</source><translation>Nur Shards derselben Partition lassen sich vereinigen.</translation></message>
     <message><source>Move to another machine…</source><translation>Auf andere Maschine verschieben…</translation></message>
     <message><source>Latency, p99</source><translation>Latenz, p99</translation></message>

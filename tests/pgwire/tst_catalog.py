@@ -3,6 +3,7 @@ import json
 import re
 import shutil
 import sqlite3
+import time
 import unittest
 
 import psycopg
@@ -226,17 +227,57 @@ class Catalog(CatalogTest):
         self.assertEqual(self.post("t", '{"n": 1}', login=f"foreshard:{PASSWORD}")[0], 403)
         self.assertEqual(self.rows("TABLE t"), [(7,)])
 
-    def test_the_catalog_outlasts_a_deployment(self):
+    def job_status(self, job):
+        return json.loads(self.ctl("--job", job, "status", "--json").stdout)
+
+    def deploy(self, query, *flags):
+        (self.folder / "job.sql").write_text(
+            f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');"
+            f"CREATE MATERIALIZED VIEW deployed AS {query}")
+        self.ctl("job", "deploy", "job.sql", *flags)
+
+    def test_deployments_leave_the_other_jobs_and_the_connections_running(self):
         self.rows("CREATE TABLE t (n int); INSERT INTO t VALUES (7);"
                   "CREATE MATERIALIZED VIEW own AS SELECT n / 2 AS n FROM t")
+        changes = self.connect().cursor().stream("SUBSCRIBE own")
+        self.assertIn(3, next(changes))
         self.append("in.csv", "n", "3")
-        self.append("job.sql", f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');",
-                    "CREATE MATERIALIZED VIEW deployed AS SELECT n FROM i")
-        self.call("ctl", "--connect", f"ipc://{self.cluster}/m0/ctl.sock", "job", "deploy",
-                  "job.sql")
-        self.db = self.connect()
-        self.await_rows("SELECT * FROM own JOIN deployed USING (n)", [(3,)])
+        joined = "SELECT * FROM own JOIN deployed USING (n)"
+        began = time.monotonic()
+        self.deploy("SELECT n FROM i")
+        self.await_rows(joined, [(3,)])
         self.assertIn("deployed job", self.assert_fails("42P07", "DROP VIEW deployed"))
+        self.deploy("SELECT n + 1 AS n FROM i", "--reprocess")
+        self.ctl("job", "rescale", 2)
+        self.rows("INSERT INTO t VALUES (8)")
+        self.assertIn(4, next(changes))
+        self.await_rows(joined, [(4,)])
+        elapsed = time.monotonic() - began
+        self.assertGreater(self.job_status("own")["partitions"][0]["uptime_seconds"], elapsed - 3)
+        self.assertNotIn("restarting", self.read("foreshard-cluster/m0.log"))
+        changes.close()
+
+    def test_a_replacement_with_the_same_query_keeps_the_job(self):
+        create = "CREATE OR REPLACE MATERIALIZED VIEW total {} AS SELECT sum(n) {} FROM t"
+        self.rows("CREATE TABLE t (n int); INSERT INTO t VALUES (7);" + create.format("", "")
+                  + "; CREATE VIEW reader AS TABLE total")
+        notices = []
+        self.db.add_notice_handler(lambda notice: notices.append(notice.message_primary))
+        self.assertEqual(self.rows("TABLE total"), [(7,)])
+        folders = list((self.cluster / "m0/jobs").iterdir())
+        self.rows(create.format("WITH (policy = 'fixed:700')", ""))
+        self.assertIn("keeps its job", notices[-1])
+        self.wait_for(lambda: {shard["interval_ms"] for shard in self.job_status("total")["shards"]}
+                      == {700})
+        self.assertIn("fixed:700", self.rows("SHOW CREATE MATERIALIZED VIEW total")[0][-1])
+        self.assert_fails("22023", create.format("WITH (policy = 'often')", ""))
+        self.assert_fails("2BP01", create.format("", "+ 1"))
+        self.rows("INSERT INTO t VALUES (1)")
+        self.assertEqual(self.rows("TABLE reader"), [(8,)])
+        self.assertEqual(list((self.cluster / "m0/jobs").iterdir()), folders)
+        self.rows("DROP VIEW reader;" + create.format("", "+ 1"))
+        self.assertIn("has a new job", notices[-1])
+        self.assertEqual(self.rows("TABLE total"), [(9,)])
 
 
 class Databases(CatalogTest):

@@ -81,7 +81,7 @@ MovePlan planPartitionMove(const ClusterSnapshot& snapshot, const PartitionStep&
 {
     MovePlan plan;
     plan.to = step.to;
-    plan.subject = partitionTitle(step.partition);
+    plan.subject = partitionTitle(snapshot, step.partition);
     if (ownerNode(snapshot, step.partition) != step.to) plan.partitions = {step};
     return withEffect(std::move(plan), snapshot, staged);
 }

@@ -85,9 +85,9 @@ QStringList PartitionFrameItem::details() const
 
 QString PartitionFrameItem::spokenText() const
 {
-    const QString name = QObject::tr("Partition %1 on %2")
-                             .arg(key_.partition)
-                             .arg(nodeName(*style_.cluster, key_.node));
+    const QString name = QObject::tr("%1 on %2")
+                             .arg(partitionTitle(*style_.cluster, key_.partition),
+                                  nodeName(*style_.cluster, key_.node));
     return (QStringList{name, stateText()} + details()).join(QStringLiteral(", "));
 }
 
@@ -117,7 +117,7 @@ void PartitionFrameItem::paintHeader(QPainter& painter) const
                 painter.fillRect(QRectF(line.left() + x, line.top() + y, 2, 2), t.textFaint);
         line.setLeft(line.left() + space::kBetweenCards);
     }
-    const QString title = partitionTitle(key_.partition);
+    const QString title = partitionTitle(*style_.cluster, key_.partition);
     painter.setFont(style_.strong);
     painter.setPen(t.text);
     painter.drawText(line, Qt::AlignVCenter, title);

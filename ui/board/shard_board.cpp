@@ -317,7 +317,7 @@ void ShardBoard::refreshPreview()
         Q_EMIT previewChanged({}, true);
         return;
     }
-    QString text = drag.partition() ? partitionTitle(*drag.partition())
+    QString text = drag.partition() ? partitionTitle(*bridge_.snapshot(), *drag.partition())
                                     : nameOfShards(*bridge_.snapshot(), drag.shards());
     if (plan)
         text += possible ? QStringLiteral(" \u2192 ") + plan->target

@@ -256,6 +256,7 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, const Se
     Command command;
     command.dryRun = how.preview;
     command.expectVersion = how.expectVersion;
+    command.job = how.job;
     command.body = std::move(body);
     sent.id = link_.send(std::move(command));
     if (how.preview) {

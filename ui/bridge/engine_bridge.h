@@ -37,6 +37,7 @@ struct Sending {
     QString warning = {};        // replaces the gate's own, where the caller knows more
     // Gets the command's id when it is sent: at once, or after the user has confirmed it.
     std::function<void(std::uint64_t id)> onSent = {};
+    std::string job = {};  // see Command::job; empty: the job that is shown
 };
 
 class EngineBridge final : public SharedSelection {

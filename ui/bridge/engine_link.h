@@ -20,8 +20,8 @@ enum class LinkState : std::uint8_t {
     kLost
 };
 
-// Sends a command that only reads, and waits for the reply; a refusal is an error. Not for the Qt
-// thread. May outlive its link.
+// Sends a command that only reads or has passed the gate, and waits for the reply; a refusal is an
+// error. Not for the Qt thread. May outlive its link.
 using AskEngine = std::function<Result<CommandReply>(Command, std::chrono::milliseconds patience)>;
 
 class EngineLink {

@@ -1,5 +1,6 @@
 #include "ui/bridge/partition_texts.h"
 
+#include "ui/bridge/all_jobs.h"
 #include "ui/bridge/cluster_changes.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
@@ -50,6 +51,14 @@ Change killChange(const DrillCommand& drill, const ClusterSnapshot& snapshot)
 QString partitionTitle(std::uint32_t partition)
 {
     return QObject::tr("Partition %1").arg(partition);
+}
+
+QString partitionTitle(const ClusterSnapshot& snapshot, std::uint32_t partition)
+{
+    const std::optional<JobPartition> own = jobPartitionOf(snapshot, partition);
+    if (!own) return partitionTitle(partition);
+    const QString job = own->job.empty() ? QObject::tr("Deployed job") : plainText(own->job, 28);
+    return own->isOnlyOne ? job : QObject::tr("%1, partition %2").arg(job).arg(own->partition);
 }
 
 QString partitionStateText(const PartitionSnapshot& partition)
@@ -124,8 +133,12 @@ Change changeFor(const MovePartitionCommand& move, const ClusterSnapshot& snapsh
         std::ranges::find(snapshot.partitions, move.partition, &PartitionSnapshot::id);
     const bool known = found != snapshot.partitions.end();
     return {
-        .title =
-            QObject::tr("Move partition %1 to %2").arg(move.partition).arg(plainText(move.machine)),
+        .title = jobPartitionOf(snapshot, move.partition)
+                     ? QObject::tr("Move %1 to %2")
+                           .arg(partitionTitle(snapshot, move.partition), plainText(move.machine))
+                     : QObject::tr("Move partition %1 to %2")
+                           .arg(move.partition)
+                           .arg(plainText(move.machine)),
         .verb = QObject::tr("Move partition"),
         .cost = QObject::tr("The new machine loads %1 of state; then the partition pauses briefly.")
                     .arg(known ? formatBytes(found->stateBytes) : unknownText()),

@@ -28,6 +28,8 @@ inline bool isPartitioned(const ClusterSnapshot* snapshot)
 }
 
 QString partitionTitle(std::uint32_t partition);
+// With its job, in a picture of all jobs.
+QString partitionTitle(const ClusterSnapshot& snapshot, std::uint32_t partition);
 // A glyph and a word.
 QString partitionStateText(const PartitionSnapshot& partition);
 bool needsAction(const PartitionSnapshot& partition);

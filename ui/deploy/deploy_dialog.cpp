@@ -234,8 +234,7 @@ void DeployDialog::follow()
     const JobTask task = clusterJobOf(bridge_).task;
     if (bridge_.linkState() == LinkState::kLost) {
         patience_.setRemainingTime(kClusterAnswersWithin);
-        return text_->setText(
-            tr("Waiting for the cluster, whose machines restart at a switch\u2026"));
+        return text_->setText(tr("Waiting for the cluster to switch\u2026"));
     }
     if (task.id != withPlan(command_, plan_).task) {
         if (patience_.hasExpired())

@@ -96,6 +96,7 @@ Change describeJobCommand(const ManageJobCommand& command, const JobChangePlan& 
                     true};
         case JobAction::kResume:
             return {QObject::tr("Resume the job"), QObject::tr("Resume")};
+        case JobAction::kRunStatements:
         case JobAction::kCancel:
             break;
     }

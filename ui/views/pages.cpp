@@ -1,5 +1,6 @@
 #include "ui/views/pages.h"
 
+#include "ui/board/all_jobs_view.h"
 #include "ui/board/board_view.h"
 #include "ui/cluster/drills_view.h"
 #include "ui/cluster/machines_view.h"
@@ -51,6 +52,8 @@ std::vector<Page> pages()
          QObject::tr("Shards"),
          {
              {QStringLiteral("board"), QObject::tr("Board"), make<BoardView>},
+             {QStringLiteral("all-jobs"), QObject::tr("All jobs"), make<AllJobsView>,
+              ViewPlace::kTabWithCatalog},
              {QStringLiteral("heatmap"), QObject::tr("Heatmap"), make<HeatmapView>},
              {QStringLiteral("charts"), QObject::tr("Charts"), make<LoadChartsView>},
          }},

@@ -40,6 +40,8 @@ PageStack::PageStack(EngineBridge& bridge, const Theme& theme, QWidget* parent)
         // The catalog's jobs take the place of the empty overview.
         if (hasNoJob && hasCatalog(bridge) && currentView().name == QStringLiteral("overview"))
             showView(QStringLiteral("jobs"));
+        if (hasNoJob && hasCatalog(bridge) && currentView().name == QStringLiteral("board"))
+            showView(QStringLiteral("all-jobs"));
         const bool lacksJob = hasNoJob && currentPage().name != QStringLiteral("cluster")
                               && currentView().place != ViewPlace::kTabWithCatalog;
         noJob->showCatalog(hasCatalog(bridge));

@@ -3,6 +3,8 @@
 #include "ui/start/form_parts.h"
 #include "ui/start/job_texts.h"
 #include "ui/theme/formatting.h"
+#include "ui/widgets/change_dialog.h"
+#include "ui/workbench/cluster_statements.h"
 #include "ui/workbench/flag_panel.h"
 #include "ui/workbench/output_panel.h"
 #include "ui/workbench/query_form.h"
@@ -21,6 +23,7 @@ namespace foreshard::ui {
 namespace {
 
 constexpr int kTypingPauseMs = 400;
+constexpr int kOnCatalog = 2;  // in the choice of the input
 
 // Resolving a path moves the later tokens of its line.
 int typedColumn(const SqlProblem& problem, const QString& typed)
@@ -95,7 +98,9 @@ EditorPanel::EditorPanel(Parts parts, QWidget* parent)
     scratch_->setPlaceholderText(
         tr("Write a SELECT and press Ctrl+Enter. It does not become part of the job."));
     over_ = makeOptions(tr("Input of the query"),
-                        {tr("Over the editor's tables"), tr("Over the running job's views")}, this);
+                        {tr("Over the editor's tables"), tr("Over the running job's views"),
+                         tr("On the cluster's catalog")},
+                        this);
     build_ = makeFormButton(tr("Build a query\u2026"), this);
     run_ = makeFormButton(tr("Run query"), this);
     run_->setToolTip(tr("Shows the rows of the statement at the cursor (Ctrl+Enter)"));
@@ -299,6 +304,9 @@ void EditorPanel::runStatement()
     if (editor == job_ && chosen.declares()) return showView(chosen.name, false);
     if (chosen.tokens.empty() || (editor == job_ && chosen.kind != EditorStatement::Kind::kSelect))
         return followEdit();
+    if (editor == scratch_ && over_->currentIndex() == kOnCatalog)
+        return runOnCluster(cursor.hasSelection() ? text
+                                                  : onlyRange(text, chosen.begin, chosen.end));
     adHoc_ = AdHoc{onlyRange(text, chosen.begin, chosen.end), editor, tr("Ad hoc query"),
                    editor == scratch_ && over_->currentIndex() == 1};
     runAdHoc();
@@ -323,8 +331,28 @@ void EditorPanel::showView(const QString& name, bool ofRunningJob)
     runStatement();
 }
 
+void EditorPanel::runOnCluster(const QString& statements)
+{
+    const std::optional<Access> access = parts_.clusterAccess();
+    const AskEngine cluster = access ? parts_.runningJob() : AskEngine();
+    const std::optional<Change> change = changeOfStatements(statements);
+    ++adHocRuns_;
+    adHoc_ = AdHoc{statements, scratch_, tr("Statements"), false, true};
+    showProblem({}, nullptr);
+    if (!access || !cluster)
+        return parts_.output.stop(tr("Open a cluster, and choose it in \u201CRun on\u201D."), true);
+    if (change && access->readOnly)
+        return parts_.output.stop(tr("The cluster is open read-only. Only queries run."), true);
+    const auto run = [this, statements, cluster] {
+        parts_.output.stop({}, true);
+        parts_.output.start(tr("Statements"), statementsOnCluster(statements, cluster));
+    };
+    change ? confirmChange(this, *access, *change, run) : run();
+}
+
 void EditorPanel::runAdHoc()
 {
+    if (adHoc_->runsOnce) return;
     const std::uint64_t run = ++adHocRuns_;
     const AskEngine engine = adHoc_->onViews ? parts_.runningJob() : AskEngine();
     if (adHoc_->onViews && !engine)

@@ -1,6 +1,7 @@
 #pragma once
 // The tabs in which a job and ad hoc queries are written. The panel checks the job as it is typed,
 // and decides which query the output panel runs.
+#include "ui/bridge/change_gate.h"
 #include "ui/theme/theme.h"
 #include "ui/workbench/sql_service.h"
 
@@ -30,6 +31,8 @@ public:
         OutputPanel& output;
         std::function<JobDraft()> draft;
         std::function<AskEngine()> runningJob;
+        // Nothing unless a cluster is chosen.
+        std::function<std::optional<Access>()> clusterAccess;
     };
     enum class Check : std::uint8_t {
         kPending,
@@ -67,6 +70,7 @@ private:
         SqlEditor* editor = nullptr;
         QString title;
         bool onViews = false;
+        bool runsOnce = false;  // because the statements may change the cluster
     };
 
     QLayout* buildNotes();
@@ -77,6 +81,7 @@ private:
     void showCheck(const PreparedQuery& prepared, bool hasOutput, const QString& table);
     void runStatement();
     void runAdHoc();
+    void runOnCluster(const QString& statements);
     void openForm();
     void addStatements(const QString& statements, bool isTable);
     bool usesFlags() const;

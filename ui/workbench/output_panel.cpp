@@ -32,6 +32,9 @@ qint64 pauseAfter(const QueryRows& rows, qint64 tookMs)
         case QueryRows::Coverage::kViews:
         case QueryRows::Coverage::kPartOfViews:
             return std::max<qint64>(2000, 10 * tookMs);
+        case QueryRows::Coverage::kRunningStatements:
+            return 0;
+        case QueryRows::Coverage::kStatements:
         case QueryRows::Coverage::kSnapshot:
         case QueryRows::Coverage::kRowLimit:
         case QueryRows::Coverage::kSizeLimit:

@@ -26,6 +26,9 @@ QString inputPattern(QueryRows::Coverage coverage)
                 "Input: all %1 rows of the running job's views, without open windows.");
         case QueryRows::Coverage::kPartOfViews:
             return QObject::tr("Input: only %1 rows, because a view is too large to fetch.");
+        case QueryRows::Coverage::kRunningStatements:
+        case QueryRows::Coverage::kStatements:
+            break;
     }
     return {};
 }
@@ -71,8 +74,14 @@ QString coverageText(const QueryRows& rows, const QueryRows::Output& shown)
 {
     const QString result = rows.hasWindows ? QObject::tr("Result rows: %1, including open windows.")
                                            : QObject::tr("Result rows: %1.");
-    QStringList parts{inputPattern(rows.coverage).arg(formatCount(rows.rowsRead)),
+    const QString input = inputPattern(rows.coverage);
+    QStringList parts{input.isEmpty() ? input : input.arg(formatCount(rows.rowsRead)),
                       result.arg(formatCount(shown.rows.all))};
+    if (rows.coverage == QueryRows::Coverage::kRunningStatements)
+        parts = {QObject::tr("The statements are running\u2026")};
+    if (rows.coverage == QueryRows::Coverage::kStatements) parts.removeFirst();
+    if (rows.coverage == QueryRows::Coverage::kStatements && shown.rows.headers.empty())
+        parts = {QObject::tr("Done.")};
     if (shown.rows.rows.size() < shown.rows.all)
         parts << (shown.newestFirst ? QObject::tr("The newest %1 are shown.")
                                     : QObject::tr("The first %1 are shown."))
@@ -83,6 +92,8 @@ QString coverageText(const QueryRows& rows, const QueryRows::Output& shown)
 QStringList lossTexts(const QueryRows& rows)
 {
     QStringList lines;
+    for (const std::string& message : rows.messages)
+        lines << engineText(message);
     if (!rows.waitingFor.empty()) lines << QStringLiteral("\u25B3 ") + engineText(rows.waitingFor);
     if (rows.rejected > 0) lines << rejectsText(rows.rejected, rows.firstReject);
     if (rows.late > 0)

@@ -62,7 +62,9 @@ struct QueryRows {
         kRowLimit,
         kSizeLimit,  // the state or the result has grown too large
         kViews,
-        kPartOfViews
+        kPartOfViews,
+        kRunningStatements,  // on a cluster
+        kStatements
     };
     struct Output {
         std::string name = {};
@@ -86,6 +88,7 @@ struct QueryRows {
     std::string firstValueError = {};
     std::vector<Delay> betterDelays = {};       // watermarks that would include the late rows
     std::vector<std::string> withoutIdle = {};  // tables whose last windows would stay open
+    std::vector<std::string> messages = {};     // of statements: notices and command tags
 };
 
 // Each call continues the query for about a second. One thread at a time; destruction may block.

@@ -36,6 +36,13 @@ bool isLocalEntry(const SavedCluster& entry)
            || entry.kind == ClusterKind::kStream || entry.kind == ClusterKind::kDemo;
 }
 
+std::optional<Access> accessTo(const std::optional<SavedCluster>& cluster, bool isReadOnly)
+{
+    if (!cluster) return std::nullopt;
+    return Access{isReadOnly || cluster->mode == ClusterMode::kReadOnly,
+                  cluster->mode == ClusterMode::kGuarded};
+}
+
 Result<QString> readSqlFile(const QString& path, const QDir& base)
 {
     constexpr qint64 kBytesMax = 256 << 10;
@@ -140,8 +147,9 @@ Workbench::Workbench(const Theme& theme, JobService& jobs, WorkbenchHost host, Q
     settings_ = new SettingsPanel(
         [this](const std::string& uri) { return jobs_.testSink(draft(), uri); }, this);
     output_ = new OutputPanel(theme, this);
+    const auto access = [this] { return accessTo(cluster(), host_.readOnly); };
     editor_ = new EditorPanel({theme, host_.sql, flags_, settings_, *output_,
-                               [this] { return draft(); }, [this] { return runningJob(); }},
+                               [this] { return draft(); }, [this] { return runningJob(); }, access},
                               this);
     column->addWidget(splitBetween(Qt::Horizontal, catalog_,
                                    splitBetween(Qt::Vertical, editor_, output_, 56), 21),

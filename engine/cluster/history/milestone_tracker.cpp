@@ -45,7 +45,7 @@ MilestoneTracker::MilestoneTracker(const CoordinatorView& view, MilestoneBook bo
 
 std::vector<Say> MilestoneTracker::observe(const Roster& roster, WallMillis now)
 {
-    // Every machine is about to restart.
+    // Every agent is about to be replaced.
     if (roster.generation != view_.table().generation) return {};
     const auto hasSurvived = [this](const auto& known) {
         const CoordinatorView::Host* const host = view_.host(known.first);

@@ -133,6 +133,16 @@ Status JobCatalog::rename(ObjectId id, const std::string& name)
     return {};
 }
 
+Status JobCatalog::retune(const CatalogObject& changed)
+{
+    const auto object = std::ranges::find(objects, changed.id, &CatalogObject::id);
+    if (object == objects.end() || object->job.generation != changed.job.generation)
+        return droppedMeanwhile();
+    object->options = changed.options;
+    object->job.settings = changed.job.settings;
+    return {};
+}
+
 Status JobCatalog::drop(ObjectId id, bool cascades)
 {
     const CatalogObject* const object = find(id);

@@ -43,7 +43,7 @@ struct CatalogJob {
     std::uint32_t stages = 0;                  // that may have shuffle logs
     Bytes settings = {};                       // as in Roster
     std::vector<std::uint64_t> streams = {};   // of each source table; 0: the table has a connector
-    std::vector<std::uint64_t> backfill = {};  // the messages that each had when the job began
+    std::vector<std::uint64_t> backfill = {};  // the records that each had when the job began
 };
 
 struct CatalogObject {
@@ -88,9 +88,11 @@ struct JobCatalog {
     // All that need the object, directly or not, in the order of `objects`.
     std::vector<const CatalogObject*> dependentsOf(ObjectId id) const;
 
-    // After an error, these three leave the catalog unchanged.
+    // After an error, these four leave the catalog unchanged.
     Status add(CatalogObject object);
     Status rename(ObjectId id, const std::string& name);
+    // Takes the options and settings for the job that the object already has.
+    Status retune(const CatalogObject& changed);
     Status drop(ObjectId id, bool cascades);
     // "table \"orders\""
     std::string titleOf(const CatalogObject& object) const;

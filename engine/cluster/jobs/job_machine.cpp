@@ -149,7 +149,8 @@ void JobMachine::receive(const Machine& sender, JobTraffic traffic)
 }
 
 void JobMachine::lead(const CoordinatorPort& leader,
-                      const std::function<void(ClusterSnapshot&)>& complete)
+                      const std::function<void(ClusterSnapshot&)>& complete,
+                      const MakeCoordinatorService& more)
 {
     const Roster& cluster = leader.keeper.roster();
     roster_.machines = cluster.machines;
@@ -159,16 +160,19 @@ void JobMachine::lead(const CoordinatorPort& leader,
     log_ = std::make_unique<Log>(leader.log, roster_.generation);
     control_.member = log_.get();
     control_.machines = [&keeper = leader.keeper] { return keeper.machines(); };
-    auto started =
-        Coordinator::start(env_, leader.keeper, control_, 0, {&machine_.loads(), &roster_});
+    CoordinatorScope scope = machine_.scope();
+    scope.roster = &roster_;
+    auto started = Coordinator::start(env_, leader.keeper, control_, 0, std::move(scope));
     if (!started.ok()) return control_.log(LogLevel::kWarning, started.error().message);
     coordinator_ = std::move(*started);
     const auto makeCompletion = [this, complete](const CoordinatorPort& port) {
         view_ = &port.view;
         return std::make_unique<StatusCompletion>(complete);
     };
-    coordinator_->serve(router_.services(),
-                        {makeOverviewService, makeShortEventService, makeCompletion});
+    std::vector<MakeCoordinatorService> services = {makeOverviewService, makeShortEventService,
+                                                    makeCompletion};
+    if (more) services.push_back(more);
+    coordinator_->serve(router_.services(), services);
 }
 
 void JobMachine::describe(CatalogEntry& entry) const
@@ -176,6 +180,7 @@ void JobMachine::describe(CatalogEntry& entry) const
     if (!coordinator_ || !view_->isComplete()) return;
     const ClusterSnapshot status = view_->snapshot();
     entry.state = nameOf(PartitionState::kRunning);
+    entry.partitions = status.partitions;
     bool runs = true;
     for (const PartitionSnapshot& partition : status.partitions) {
         if (partition.state != PartitionState::kRunning && std::exchange(runs, false))

@@ -25,8 +25,9 @@ public:
     // `sender` is proven.
     void receive(const Machine& sender, JobTraffic traffic);
     // Call this in every tick of the leader. `leader` is valid until resign(). `complete` adds to
-    // the job's status.
-    void lead(const CoordinatorPort& leader, const std::function<void(ClusterSnapshot&)>& complete);
+    // the job's status. `more` may be empty.
+    void lead(const CoordinatorPort& leader, const std::function<void(ClusterSnapshot&)>& complete,
+              const MakeCoordinatorService& more);
     void resign();
 
     Agent& agent() { return agent_; }

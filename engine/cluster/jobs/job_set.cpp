@@ -16,10 +16,17 @@ constexpr Nanos kListJobsEvery = 1s;
 bool concernsMachines(const CommandBody& body)
 {
     const auto* const drill = std::get_if<DrillCommand>(&body);
-    return (drill != nullptr && drill->kind == DrillKind::kKillLeader)
+    const auto* const manage = std::get_if<ManageJobCommand>(&body);
+    return (manage != nullptr && manage->action == JobAction::kRunStatements)
+           || (drill != nullptr && drill->kind == DrillKind::kKillLeader)
            || (drill != nullptr && drill->kind == DrillKind::kKillNode && !drill->worker)
            || std::holds_alternative<DrainCommand>(body)
            || std::holds_alternative<CordonCommand>(body)
+           || std::holds_alternative<BalanceCommand>(body)
+           || std::holds_alternative<AutoscaleCommand>(body)
+           || std::holds_alternative<ExpectCommand>(body)
+           || std::holds_alternative<SeedLoadCommand>(body)
+           || std::holds_alternative<LoadHistoryCommand>(body)
            || std::holds_alternative<TransferLeaderCommand>(body)
            || std::holds_alternative<InviteMachineCommand>(body)
            || std::holds_alternative<RemoveMachineCommand>(body)
@@ -38,6 +45,8 @@ std::vector<std::string> changesBetween(const JobCatalog& before, const JobCatal
         if (old == nullptr) changes.push_back("create " + after.titleOf(object));
         if (old != nullptr && old->name != object.name)
             changes.push_back("rename " + before.titleOf(*old) + " to \"" + object.name + '"');
+        if (old != nullptr && old->options != object.options)
+            changes.push_back("change the options of " + after.titleOf(object));
         if (old != nullptr && old->stream != object.stream)
             changes.push_back("truncate " + after.titleOf(object));
     }
@@ -89,12 +98,13 @@ public:
                 job->resign();
                 continue;
             }
-            job->lead(port_, [this, id = generation](ClusterSnapshot& status) {
+            const auto describe = [this, id = generation](ClusterSnapshot& status) {
                 complete(status);
                 status.job.generation = id;
                 if (const CatalogObject* const owner = set_.catalog_->ownerOfJob(id))
                     status.jobName = set_.catalog_->fullName(*owner);
-            });
+            };
+            job->lead(port_, describe, set_.options_.service);
         }
     }
 

@@ -16,6 +16,7 @@ public:
         std::function<void(SharedJobCatalog)> onCatalog;
         // The state of the jobs, every second and in reply to CatalogOrder::listing.
         std::function<void(std::uint64_t listing, std::vector<CatalogEntry>)> onListing;
+        MakeCoordinatorService service = {};  // for the coordinator of each job; may be empty
     };
 
     explicit JobSet(Options options) : options_(std::move(options)) {}

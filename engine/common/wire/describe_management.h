@@ -4,6 +4,7 @@
 #include "engine/common/model/machine_snapshot.h"
 #include "engine/common/model/scaling/milestone.h"
 #include "engine/common/wire/describe.h"
+#include "engine/common/wire/describe_partition.h"
 
 namespace foreshard {
 
@@ -66,6 +67,7 @@ FS_DESCRIBE(CatalogEntry)
     FS_DETAIL(lagRecords, LagRecords);
     FS_DETAIL(lagMs, LagMs);
     FS_DETAIL(problem, Problem);
+    FS_DETAIL(partitions, Partitions);
 }
 
 FS_DESCRIBE(JobSnapshot)

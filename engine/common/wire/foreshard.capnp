@@ -2197,6 +2197,7 @@ struct CatalogEntry {
   lagRecords @8 :UInt64;
   lagMs @9 :UInt64;
   problem @10 :Text;
+  partitions @11 :List(PartitionSnapshot);
 }
 
 struct JobSnapshot {

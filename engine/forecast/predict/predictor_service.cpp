@@ -166,7 +166,7 @@ void PredictorService::onRouted(const std::string& from, const Bytes& bytes)
     if (routed == nullptr) return;
     Result<Message> message = decode(routed->message);
     auto* const request = message.ok() ? std::get_if<PredictRequest>(&*message) : nullptr;
-    const ClientKey key{from, routed->from.partition};
+    const ClientKey key{from, routed->from.partition, routed->service};
     Client* const client = request != nullptr ? observe(key, *request) : nullptr;
     if (client == nullptr) return;
     // Of the requests that queue up while the model is busy, only the newest is worth an answer.
@@ -177,7 +177,7 @@ void PredictorService::onRouted(const std::string& from, const Bytes& bytes)
         const std::optional<PredictRequest> newest = std::exchange(found->second.waiting, {});
         if (!newest) return;
         Routed back{service, {}, peer, encode(answer(found->second, *newest))};
-        env_.network.send(options_.name, key.first, encodePartitionMessage({std::move(back)}));
+        env_.network.send(options_.name, key.sender, encodePartitionMessage({std::move(back)}));
     }));
 }
 

@@ -55,7 +55,12 @@ private:
         Instant heardAt;
         std::optional<PredictRequest> waiting;
     };
-    using ClientKey = std::pair<std::string, std::uint32_t>;  // the sender and the partition
+    struct ClientKey {
+        std::string sender;
+        std::uint32_t partition = 0;
+        std::string job = {};  // the service that a routed request names
+        friend auto operator<=>(const ClientKey&, const ClientKey&) = default;
+    };
 
     void load();
     void onMessage(const std::string& from, const Bytes& bytes);

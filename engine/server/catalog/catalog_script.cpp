@@ -49,22 +49,25 @@ private:
     Bytes lines_;
 };
 
-// Visits the messages up to the present end, and the rest of a write that is in progress there.
+// Visits the messages of the writes that are whole at present.
 Status visitStoredMessages(TableStream& stream, const ScriptOutput& visit)
 {
     FS_TRY(const std::uint64_t end, stream.end());
-    std::uint64_t position = 0;
-    for (int emptyReads = 0; position < end || (position > 0 && emptyReads == 0);) {
+    WholeWrites<Bytes> writes;
+    Status visited;
+    const auto take = [&](const Bytes& message, bool isWhole) {
+        if (isWhole && visited.ok()) visited = visit(message);
+    };
+    int emptyReads = 0;
+    for (std::uint64_t position = 0; position < end && visited.ok();) {
         FS_TRY(const std::vector<LogMessage> messages, stream.read(position));
         emptyReads = messages.empty() ? emptyReads + 1 : 0;
         if (emptyReads == kEmptyReadsMax)
             return Error{Errc::kUnavailable, "the broker sends no rows"}.withAdvice("try again");
-        for (const LogMessage& message : messages) {
-            FS_TRY_STATUS(visit(message.bytes));
-            if (++position >= end && WriteMark::of(message.bytes).left == 0) return {};
-        }
+        for (const LogMessage& message : messages)
+            writes.add(position++, WriteMark::of(message.bytes), message.bytes, take);
     }
-    return {};
+    return visited;
 }
 
 Status copyStoredRows(TableStream& stream, const RowCodec& codec, CopyBlocks& out)

@@ -6,6 +6,7 @@ namespace foreshard::catalog {
 namespace {
 
 constexpr std::uint64_t kNoticedLagMs = 10'000;
+constexpr Nanos kDeployedWait = 500ms;
 
 class CatalogSession final : public pg::ChangeSession {
 public:
@@ -13,7 +14,6 @@ public:
                    const std::string& operatorName)
         : cluster_(cluster),
           deployed_(deployed),
-          hasDeployedJob_(cluster.hasDeployedJob()),
           isOperator_(!operatorName.empty()),
           transaction_(cluster, memory, operatorName + " (SQL login)")
     {
@@ -33,7 +33,8 @@ public:
 
     sql::SqlDialect dialect() const override
     {
-        return hasDeployedJob_ && !isOperator_ ? deployed_.dialect() : sql::SqlDialect::kPostgres;
+        return cluster_.hasDeployedJob() && !isOperator_ ? deployed_.dialect()
+                                                         : sql::SqlDialect::kPostgres;
     }
 
     Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& keys,
@@ -89,7 +90,8 @@ public:
 
     Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) override
     {
-        return hasDeployedJob_ ? deployed_.status(mayWait) : std::vector<ClusterSnapshot>();
+        return cluster_.hasDeployedJob() ? deployed_.status(mayWait)
+                                         : std::vector<ClusterSnapshot>();
     }
     Result<std::vector<CatalogEntry>> catalogJobs(const MayWait& mayWait) override
     {
@@ -176,12 +178,28 @@ private:
         return run(StatementScope{cluster_, transaction_, context, *held.objects, *held.relations});
     }
 
-    Status refresh(const MayWait& mayWait)
+    // A statement for the catalog must not wait long for a deployed job that starts or fails.
+    Result<ViewList> deployedViews(bool usesCatalog, const MayWait& mayWait)
     {
         static const ViewList kNoViews = std::make_shared<const std::vector<sql::Output>>();
+        if (!cluster_.hasDeployedJob()) return kNoViews;
+        if (!usesCatalog) return deployed_.views(mayWait);
+        const auto until = std::chrono::steady_clock::now() + (skipsDeployed_ ? 0s : kDeployedWait);
+        const Result<ViewList> views = deployed_.views([until]() -> Status {
+            return std::chrono::steady_clock::now() < until ? Status{} : Error{Errc::kTimeout, {}};
+        });
+        skipsDeployed_ = !views.ok();
+        if (views.ok()) return views;
+        notices_.insert("the deployed job has not started, so its views may be missing");
+        return seen_.deployed ? seen_.deployed : kNoViews;
+    }
+
+    Status refresh(const MayWait& mayWait)
+    {
         Seen next;
-        FS_TRY(next.deployed, hasDeployedJob_ ? deployed_.views(mayWait) : kNoViews);
         FS_TRY(next.objects, transaction_.draft(mayWait));
+        FS_TRY(next.deployed,
+               deployedViews(isOperator_ || !next.objects->objects.empty(), mayWait));
         if (next.objects == seen_.objects && next.deployed == seen_.deployed) return {};
         pg::Catalog relations = pg::catalogOfViews(*next.deployed);
         describeObjects(*next.objects, relations);
@@ -234,7 +252,7 @@ private:
                        : "its job is " + std::to_string(now.lagMs / 1000) + " s behind"));
         std::vector<std::uint64_t> messages = job.backfill;
         for (std::size_t i = 0; i < messages.size(); ++i)
-            messages[i] = std::max(messages[i], transaction_.writtenEnd(job.streams[i]));
+            messages[i] = std::max(messages[i], transaction_.writtenTotal(job.streams[i]));
         FS_TRY_STATUS(open.job->await(open.shape, messages, open.mayWait)
                           .during(title + " has not caught up"));
         return open;
@@ -242,7 +260,7 @@ private:
 
     ClusterCatalog& cluster_;
     ViewStore& deployed_;
-    const bool hasDeployedJob_;
+    bool skipsDeployed_ = false;  // while the deployed job does not answer
     const bool isOperator_;
     Transaction transaction_;
     Seen seen_;

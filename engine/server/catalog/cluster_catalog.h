@@ -12,12 +12,14 @@ namespace foreshard::catalog {
 
 class ClusterCatalog final : public pg::CatalogAccess {
 public:
-    // Only `prepare` may block.
+    // Only `prepare` and `retune` may block.
     struct Host {
         std::function<void(CatalogOrder)> order;
         std::function<void(std::uint64_t generation, std::uint32_t partition, SharedBytes)> askJob;
         // Checks the job and its servers, and fills in its settings. Returns warnings.
         std::function<Result<std::vector<std::string>>(const JobDefinition&, CatalogJob&)> prepare;
+        // Gives a running job the tuningFlags() of the definition.
+        std::function<Status(const JobDefinition&, CatalogJob&)> retune;
         std::uint64_t viewBytesMax = 0;
         bool refusesChanges = false;  // of the catalog, because of --no-deploy
     };

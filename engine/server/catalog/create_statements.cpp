@@ -5,6 +5,7 @@
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/query/pipeline/table/table_options.h"
+#include "engine/server/catalog/job_replacement.h"
 #include "engine/server/catalog/row_builder.h"
 #include "engine/server/catalog/statements.h"
 #include "engine/server/pgwire/resolve_names.h"
@@ -120,6 +121,7 @@ private:
     Status add() const
     {
         return scope_.edit([object = object_, replaced = replaced_](JobCatalog& catalog) {
+            if (object.id == replaced) return catalog.retune(object);
             const Status dropped = catalog.drop(replaced, false);
             return dropped.ok() ? catalog.add(object) : dropped;
         });
@@ -411,7 +413,7 @@ private:
         if (!zone.empty() && optionNamed(options_, "time_zone") == nullptr)
             options_.push_back({"time_zone", tokensOf(inQuotes(zoneSettingOf(zone), '\''))});
         object_.options = optionsText(options_);
-        return located(at_.at, scope_.planJob(scope_.catalog, object_));
+        return located(at_.at, planJobChange(scope_, scope_.catalog.find(replaced_), object_));
     }
 
     // SET counts an offset westwards, as PostgreSQL does.

@@ -171,6 +171,11 @@ private:
 
 }  // namespace
 
+std::vector<std::string> tuningFlags()
+{
+    return {"latency-budget", "max-rejects", "on-bad-change", "policy", "state-memory"};
+}
+
 bool isJobOption(const std::string& name)
 {
     return name == "partitions" || std::ranges::count(kSqlSettings, name) > 0

@@ -10,6 +10,8 @@ namespace foreshard::catalog {
 inline constexpr char kJobDialect[] = "SET dialect = 'postgresql';\n";
 
 // Whether an option of a materialized view or sink belongs to its job, and not to a connector.
+// The flags that a job can change without losing its state.
+std::vector<std::string> tuningFlags();
 bool isJobOption(const std::string& name);
 std::string jobOptionNames();
 

@@ -42,6 +42,7 @@ std::string taskTitle(const ManageJobCommand& command)
             return "stop the job";
         case JobAction::kResume:
             return "resume the job";
+        case JobAction::kRunStatements:
         case JobAction::kCancel:
             break;
     }
@@ -139,6 +140,9 @@ public:
         if (!isManaged())
             return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
                 .withAdvice("upgrade every machine first");
+        if (asked != nullptr && asked->action == JobAction::kRunStatements)
+            return Error{Errc::kUnsupported, "only a partitioned cluster has a catalog"}.withAdvice(
+                "deploy a job instead");
         followVersions();
         if (asked == nullptr) {
             const std::optional<PeerKey> key = provenKey(client);
@@ -204,7 +208,7 @@ private:
         port_.log.propose(std::move(blob), 0, [](const auto& /*outcome*/) {});
     }
 
-    // After a switch, this is left to the next coordinator, whose event is not lost in the restart.
+    // After a switch, this is left to the next coordinator, which keeps the event.
     void followVersions()
     {
         if (!isManaged() || port_.view.table().generation != roster().generation) return;
@@ -366,7 +370,7 @@ private:
     // The membership list says whether the job has changed, whatever became of the process.
     void end(const JobReport& report)
     {
-        if (port_.view.table().generation != roster().generation) return;  // about to restart
+        if (port_.view.table().generation != roster().generation) return;  // about to be replaced
         followVersions();
         if (versions_.current().task != task_.shown.id) {
             const bool isDone = report.state == JobTaskState::kDone;
@@ -420,7 +424,7 @@ private:
     FailoverGrace grace_;
     VersionLog versions_;
     GenerationCleaner cleaner_{port_, versions_};
-    bool hasNoJob_;  // the machine restarts when the first job arrives
+    bool hasNoJob_;  // the coordinator is replaced when the first job arrives
     StoredTask task_;
     Run run_;
     std::map<std::uint64_t, DryRun> dryRuns_;  // that wait for a report
@@ -432,8 +436,11 @@ private:
 
 class NoJobGate final : public CoordinatorService {
 public:
+    explicit NoJobGate(bool hasJob) : hasJob_(hasJob) {}
+
     Result<bool> take(const std::string& /*client*/, const Command& command) override
     {
+        if (hasJob_) return false;
         const CommandBody& body = command.body;
         const bool isForMachines = std::holds_alternative<DrillCommand>(body)
                                    && std::get<DrillCommand>(body).kind == DrillKind::kKillLeader;
@@ -444,6 +451,9 @@ public:
             return noJobYet();
         return false;
     }
+
+private:
+    bool hasJob_;
 };
 
 }  // namespace
@@ -453,9 +463,9 @@ std::unique_ptr<CoordinatorService> makeJobManager(const CoordinatorPort& port)
     return std::make_unique<JobManager>(port);
 }
 
-std::unique_ptr<CoordinatorService> makeNoJobGate(const CoordinatorPort& /*port*/)
+std::unique_ptr<CoordinatorService> makeNoJobGate(const CoordinatorPort& port)
 {
-    return std::make_unique<NoJobGate>();
+    return std::make_unique<NoJobGate>(!port.keeper.roster().awaitsJob);
 }
 
 Error noJobYet()

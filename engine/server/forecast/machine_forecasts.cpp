@@ -107,6 +107,20 @@ void MachineForecasts::listen(ServiceNetwork& services)
     if (hub_) hub_->listen(services);
 }
 
+MakeCoordinatorService MachineForecasts::jobService()
+{
+    return [this](const CoordinatorPort& port) {
+        return std::make_unique<DemandService>(host_.demand, port, false);
+    };
+}
+
+void MachineForecasts::ask(std::uint64_t generation, const ServicePeer& from,
+                           const SharedBytes& request, PredictorHub::Reply reply)
+{
+    if (hub_ && from.partition != kNoPartition)
+        hub_->ask(std::to_string(generation), from, request, std::move(reply));
+}
+
 std::optional<std::uint32_t> MachineForecasts::ordinal(const Machine& machine) const
 {
     if (machine.roles != bitOf(MachineRole::kNode)) return std::nullopt;

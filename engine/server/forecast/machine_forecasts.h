@@ -25,6 +25,11 @@ public:
     // These two run on the strand.
     void addTo(PartitionMachine::Options& machine);
     void listen(ServiceNetwork& services);
+    // For the coordinator of a job that a statement has created.
+    MakeCoordinatorService jobService();
+    // A request of such a job's partition. `reply` is called on another thread.
+    void ask(std::uint64_t generation, const ServicePeer& from, const SharedBytes& request,
+             PredictorHub::Reply reply);
 
 private:
     Status read(const Bytes& settings);

@@ -34,27 +34,37 @@ void PredictorHub::configure(Settings settings)
 void PredictorHub::listen(ServiceNetwork& services)
 {
     services_ = &services;
+    const Reply reply = [&services](const ServicePeer& to, const SharedBytes& bytes) {
+        services.send(to, kPredictService, bytes);
+    };
     listener_ =
-        services.listen(kPredictService, strand_, std::bind_front(&PredictorHub::onRequest, this));
+        services.listen(kPredictService, strand_,
+                        std::bind_front(&PredictorHub::onRequest, this, kPredictService, reply));
 }
 
-void PredictorHub::onRequest(const ServicePeer& from, const SharedBytes& bytes)
+void PredictorHub::ask(std::string job, ServicePeer from, SharedBytes request, Reply reply)
+{
+    strand_.post(std::bind_front(&PredictorHub::onRequest, this, std::move(job), std::move(reply),
+                                 std::move(from), std::move(request)));
+}
+
+void PredictorHub::onRequest(const std::string& job, const Reply& reply, const ServicePeer& from,
+                             const SharedBytes& bytes)
 {
     askedAt_ = strand_.now();
     const bool asksAdvice = from.partition == kNoPartition;
     if (!wires_ && (asksAdvice || input_ >= kInputBeforeStart) && askedAt_ >= retryAt_) {
         if (const Status started = start(); !started.ok()) fail(started.error());
     }
-    if (!wires_) return refuse(from, bytes);
+    if (!wires_) return refuse(reply, from, bytes);
+    replies_.try_emplace(job, reply);
     if (asksAdvice) coordinator_ = from.machine;
     wires_->send(
         kHubName, kPredictorName,
-        asksAdvice
-            ? bytes
-            : SharedBytes(encodePartitionMessage({Routed{kPredictService, from, {}, bytes}})));
+        asksAdvice ? bytes : SharedBytes(encodePartitionMessage({Routed{job, from, {}, bytes}})));
 }
 
-void PredictorHub::refuse(const ServicePeer& from, const SharedBytes& bytes)
+void PredictorHub::refuse(const Reply& send, const ServicePeer& from, const SharedBytes& bytes)
 {
     const Result<Message> message = decode(bytes);
     const auto* const request = message.ok() ? std::get_if<PredictRequest>(&*message) : nullptr;
@@ -68,7 +78,7 @@ void PredictorHub::refuse(const ServicePeer& from, const SharedBytes& bytes)
     PredictReply reply;
     reply.tick = request->tick;
     reply.failure = failure_.empty() ? "the model is loaded after 5 s of input" : failure_;
-    services_->send(from, kPredictService, encode(reply));
+    send(from, encode(reply));
 }
 
 void PredictorHub::onAnswer(const SharedBytes& bytes)
@@ -77,7 +87,8 @@ void PredictorHub::onAnswer(const SharedBytes& bytes)
     if (!wrapper.ok()) {
         if (!coordinator_.empty()) services_->send({coordinator_}, kAdviceService, bytes);
     } else if (const auto* routed = std::get_if<Routed>(&wrapper->body)) {
-        services_->send(routed->to, kPredictService, routed->message);
+        if (const auto reply = replies_.find(routed->service); reply != replies_.end())
+            reply->second(routed->to, routed->message);
     }
 }
 
@@ -124,6 +135,7 @@ void PredictorHub::stop()
     if (wires_) wires_->close(kHubName);
     wires_.reset();
     process_.reset();
+    replies_.clear();
 }
 
 }  // namespace foreshard

@@ -1,5 +1,5 @@
 #pragma once
-// PredictorHub passes the requests of all partitions and of the coordinator to one predictor
+// PredictorHub passes the requests of all jobs and of the coordinator to one predictor
 // process, which it starts on demand and stops once nobody asks. LibTorch thus never enters the
 // process that has the heartbeats and the control log. The hub has its own thread, and lives as
 // long as the process.
@@ -19,16 +19,21 @@ public:
         friend bool operator==(const Settings&, const Settings&) = default;
     };
 
+    using Reply = std::function<void(const ServicePeer& to, const SharedBytes&)>;
+
     // `keys`: the machine's key folder.
     PredictorHub(std::string folder, std::string keys, LogSink log);
 
-    // Any thread may call these two. `services` outlives the hub.
+    // Any thread may call these three. `services` outlives the hub.
     void configure(Settings settings);
     void listen(ServiceNetwork& services);
+    // For the jobs that do not use `services`. Each has another name.
+    void ask(std::string job, ServicePeer from, SharedBytes request, Reply reply);
 
 private:
-    void onRequest(const ServicePeer& from, const SharedBytes& bytes);
-    void refuse(const ServicePeer& from, const SharedBytes& bytes);
+    void onRequest(const std::string& job, const Reply& reply, const ServicePeer& from,
+                   const SharedBytes& bytes);
+    void refuse(const Reply& send, const ServicePeer& from, const SharedBytes& bytes);
     void onAnswer(const SharedBytes& bytes);
     Status start();
     void fail(const Error& error);
@@ -42,9 +47,10 @@ private:
     ServiceNetwork* services_ = nullptr;
     std::shared_ptr<void> listener_;
     std::unique_ptr<ChildProcess> process_;
-    std::unique_ptr<ZmqNetwork> wires_;  // set while the predictor is in use
-    std::string coordinator_;            // the machine that last asked for advice
-    Nanos input_{0};                     // for how long partitions have had input
+    std::unique_ptr<ZmqNetwork> wires_;     // set while the predictor is in use
+    std::map<std::string, Reply> replies_;  // by job
+    std::string coordinator_;               // the machine that last asked for advice
+    Nanos input_{0};                        // for how long partitions have had input
     Instant inputCountedUntil_;
     Instant askedAt_;
     Instant retryAt_;

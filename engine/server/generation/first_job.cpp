@@ -43,7 +43,7 @@ Status switchToFirstJob(const NextGeneration& next)
         {GenerationStep::kSwitched, roster.generation, roster.partitions, roster.runStream},
         roster.settings};
     FS_TRY_STATUS(askLeader(cluster.folder.keys(), cluster.here.roster, asked, cluster.patience));
-    cluster.say("the machines restart with the job");
+    cluster.say("the cluster starts the job");
     return {};
 }
 

@@ -58,7 +58,7 @@ public:
         dropLeftSlots(next_, next_.leftSlots);
         removeFolder();
         if (next_.task) {
-            cluster_.say("the machines restart with the new version");
+            cluster_.say("the cluster switches to the new version");
             return {};
         }
         cluster_.say("the cluster has switched to generation "

@@ -18,12 +18,11 @@
 namespace foreshard {
 namespace {
 
-Bytes settingLinesOf(const catalog::JobDefinition& definition)
+Bytes settingLinesOf(const catalog::JobDefinition& definition, const RunWords& cluster)
 {
     std::map<std::string, std::string> flags = definition.flags;
     flags["query"] = definition.sql;
-    // The cluster's predictor serves only the deployed job.
-    flags["predictor"] = "off";
+    if (cluster.predictor == "off") flags["predictor"] = "off";
     Bytes lines;
     for (const auto& [name, value] : flags) {
         const auto kind = name == "follow" && (value == "true" || value == "false")
@@ -73,7 +72,8 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
                                                    CatalogJob& job)
 {
     FS_TRY(const Membership here, machine.folder.read());
-    const Bytes lines = settingLinesOf(definition);
+    FS_TRY(const RunWords cluster, machine.readSettings(here.roster.settings));
+    const Bytes lines = settingLinesOf(definition, cluster);
     const Result<RunWords> words = machine.readSettings(machine.writeSettings(lines, {}));
     if (!words.ok()) return words.error().withoutPosition().withAdvice("correct the option");
     const Roster roster = rosterOfJob(here.roster, job);
@@ -91,6 +91,25 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
     if (countShuffles(schema, job.partitions) > 0)
         job.stages = static_cast<std::uint32_t>(description.stages.size() + 1);
     return answers.warnings;
+}
+
+Status retuneCatalogJob(const MachineOptions& machine, const catalog::JobDefinition& definition,
+                        CatalogJob& job)
+{
+    Bytes& settings = job.settings;
+    for (const std::string& name : catalog::tuningFlags()) {
+        if (const std::size_t at = settings.find('\n' + name + " = "); at != Bytes::npos)
+            settings.erase(at, settings.find('\n', at + 1) - at);
+        if (const auto flag = definition.flags.find(name); flag != definition.flags.end())
+            settings.insert(
+                settings.find('\n') + 1,
+                formatConfigLine(name, {ConfigValue::Kind::kString, {flag->second}}) + '\n');
+    }
+    FS_TRY(const Membership here, machine.folder.read());
+    const Result<RunWords> words = machine.readSettings(settings);
+    if (!words.ok()) return words.error().withoutPosition().withAdvice("correct the option");
+    FS_TRY_STATUS(partitionedJobOptions(*words, rosterOfJob(here.roster, job)));
+    return {};
 }
 
 Status deleteDroppedStorage(const MachineOptions& machine, const DroppedStorage& storage)

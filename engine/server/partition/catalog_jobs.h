@@ -10,6 +10,9 @@ namespace foreshard {
 Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine,
                                                    const catalog::JobDefinition& definition,
                                                    CatalogJob& job);
+// Replaces the job's tuning flags by those of the definition.
+Status retuneCatalogJob(const MachineOptions& machine, const catalog::JobDefinition& definition,
+                        CatalogJob& job);
 // Deletes the streams, checkpoints and replication slots. May be repeated.
 Status deleteDroppedStorage(const MachineOptions& machine, const DroppedStorage& storage);
 

@@ -1,7 +1,7 @@
 #pragma once
 // FolderCleaner deletes the directories of partitions that have moved to another machine. It keeps
 // a directory while a return would be likely, as in a rolling restart, and until the leader
-// confirms that every partition is running. Lives as long as the process.
+// confirms that every partition is running. Lives as long as the generation.
 #include "engine/server/partition/worker_processes.h"
 
 namespace foreshard {

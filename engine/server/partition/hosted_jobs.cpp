@@ -6,6 +6,7 @@
 #include "engine/job/migration/migration.h"
 #include "engine/server/partition/catalog_jobs.h"
 #include "engine/server/partition/partition_options.h"
+#include "engine/server/partition/statement_service.h"
 #include "engine/server/pgwire/server.h"
 
 #include <charconv>
@@ -44,16 +45,26 @@ std::function<void(bool)> afterAll(std::size_t count, const std::function<void(b
 }  // namespace
 
 HostedJobs::HostedJobs(const MachineOptions& options, const Membership& here, const Env& env,
-                       RosterFollower& follower)
+                       RosterFollower& follower, MachineForecasts& forecasts)
     : options_(options),
       env_(env),
       follower_(follower),
+      forecasts_(forecasts),
       rosterVersion_(here.roster.version),
       set_({here.self.name, options.log, std::bind_front(&HostedJobs::takeCatalog, this),
-            std::bind_front(&catalog::ClusterCatalog::showJobs, &catalog_)}),
+            std::bind_front(&catalog::ClusterCatalog::showJobs, &catalog_),
+            forecasts.jobService()}),
       catalog_(hostOfCatalog(), here.roster)
 {
     env_.strand.post([this] { tick(); });
+}
+
+void HostedJobs::addTo(PartitionMachine::Options& machine)
+{
+    set_.addTo(machine);
+    if (options_.pgServer != nullptr)
+        machine.services.emplace_back(
+            std::bind_front(makeStatementService, std::ref(*options_.pgServer)));
 }
 
 catalog::ClusterCatalog::Host HostedJobs::hostOfCatalog()
@@ -63,17 +74,23 @@ catalog::ClusterCatalog::Host HostedJobs::hostOfCatalog()
         env_.strand.post([this, order = std::move(order)] { set_.order(order); });
     };
     host.askJob = [this](std::uint64_t generation, std::uint32_t partition, SharedBytes message) {
-        env_.strand.post([=, this, message = std::move(message)] {
-            const auto job = jobs_.find(generation);
-            if (job != jobs_.end() && job->second->machine != nullptr)
-                job->second->machine->router().services().send({{}, partition}, kViewService,
-                                                               message);
-        });
+        send(generation, kViewService, {{}, partition}, std::move(message));
     };
     host.prepare = std::bind_front(prepareCatalogJob, std::cref(options_));
+    host.retune = std::bind_front(retuneCatalogJob, std::cref(options_));
     if (options_.pgServer != nullptr) host.viewBytesMax = options_.pgServer->viewBytesMax();
     host.refusesChanges = options_.refusesTasks;
     return host;
+}
+
+void HostedJobs::send(std::uint64_t generation, const char* service, ServicePeer to,
+                      SharedBytes message)
+{
+    env_.strand.post([=, this, to = std::move(to), message = std::move(message)] {
+        const auto job = jobs_.find(generation);
+        if (job != jobs_.end() && job->second->machine != nullptr)
+            job->second->machine->router().services().send(to, service, message);
+    });
 }
 
 MachineOptions HostedJobs::optionsOf(const CatalogObject& object) const
@@ -140,11 +157,13 @@ void HostedJobs::reconcile()
         const auto [entry, isNew] = jobs_.try_emplace(generation);
         if (!isNew) {
             entry->second->options.job = printable(current_->fullName(object));
+            followSettings(*entry->second, object.job);
             continue;
         }
         Job* const job =
             (entry->second = std::make_unique<Job>(optionsOf(object), env_.strand, follower_))
                 .get();
+        job->settings = object.job.settings;
         files_.post([this, job, settings = object.job] {
             const Result<Roster> roster = writeFolder(job->options.folder, settings);
             if (roster.ok()) return env_.strand.post([=, this] { run(*job, settings, *roster); });
@@ -158,6 +177,21 @@ void HostedJobs::reconcile()
     }
 }
 
+// Workers read their settings from the job's folder when they start.
+void HostedJobs::followSettings(Job& job, const CatalogJob& wanted)
+{
+    if (job.machine == nullptr || std::exchange(job.settings, wanted.settings) == wanted.settings)
+        return;
+    files_.post([this, folder = job.options.folder, wanted] {
+        const Result<Roster> written = writeFolder(folder, wanted);
+        if (!written.ok()) return follower_.fail(written.error());
+        env_.strand.post([this, id = wanted.generation] {
+            const auto found = jobs_.find(id);
+            if (found != jobs_.end()) found->second->machine->agent().restartWorkers();
+        });
+    });
+}
+
 void HostedJobs::run(Job& job, const CatalogJob& settings, const Roster& roster)
 {
     if (isStopping_) return;
@@ -167,12 +201,17 @@ void HostedJobs::run(Job& job, const CatalogJob& settings, const Roster& roster)
     job.repairs->driver.start();
     job.workers.reportTo(machine.agent(), std::bind_front(&ServiceRouter::route, &machine.router()),
                          job.repairs->driver);
-    job.views =
-        machine.router().services().listen(kViewService, env_.strand,
-                                           [this, generation = settings.generation](
-                                               const ServicePeer& from, const SharedBytes& reply) {
-                                               catalog_.receive(generation, from.partition, reply);
-                                           });
+    const std::uint64_t id = settings.generation;
+    const auto takeRows = [this, id](const ServicePeer& from, const SharedBytes& reply) {
+        catalog_.receive(id, from.partition, reply);
+    };
+    const auto predict = [this, id](const ServicePeer& from, const SharedBytes& request) {
+        forecasts_.ask(id, from, request,
+                       std::bind_front(&HostedJobs::send, this, id, kPredictService));
+    };
+    ServiceNetwork& services = machine.router().services();
+    job.listeners = {services.listen(kViewService, env_.strand, takeRows),
+                     services.listen(kPredictService, env_.strand, predict)};
     if (const Status started = machine.start(); !started.ok()) follower_.fail(started.error());
     reconcile();
 }
@@ -185,7 +224,7 @@ void HostedJobs::stop(std::uint64_t generation, Job& job)
             job.repairs->strand.stop();
             env_.strand.post([this, generation, &job] {
                 job.repairs.reset();
-                job.views.reset();
+                job.listeners.clear();
                 set_.remove(generation);
                 jobs_.erase(generation);
                 removeUnusedFolders();

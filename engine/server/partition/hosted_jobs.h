@@ -4,6 +4,7 @@
 // on the machine's strand. Lives as long as the process.
 #include "engine/cluster/jobs/job_set.h"
 #include "engine/server/catalog/cluster_catalog.h"
+#include "engine/server/forecast/machine_forecasts.h"
 #include "engine/server/partition/repairs.h"
 #include "engine/server/partition/worker_processes.h"
 
@@ -13,9 +14,9 @@ class HostedJobs {
 public:
     // The references outlive this object.
     HostedJobs(const MachineOptions& options, const Membership& here, const Env& env,
-               RosterFollower& follower);
+               RosterFollower& follower, MachineForecasts& forecasts);
 
-    void addTo(PartitionMachine::Options& machine) { set_.addTo(machine); }
+    void addTo(PartitionMachine::Options& machine);
     void start(PartitionMachine& machine) { set_.start(machine); }
     // Any thread may call these two.
     void follow(const Roster& roster);
@@ -37,17 +38,21 @@ private:
         WorkerProcesses workers;
         JobMachine* machine = nullptr;  // null until the folder exists
         std::unique_ptr<Repairs> repairs;
-        std::shared_ptr<void> views;
+        std::vector<std::shared_ptr<void>> listeners;
+        Bytes settings;  // in its folder
         bool isStopping = false;
     };
 
     catalog::ClusterCatalog::Host hostOfCatalog();
     MachineOptions optionsOf(const CatalogObject& object) const;
+    // Any thread. Drops the message if the job does not run here.
+    void send(std::uint64_t generation, const char* service, ServicePeer to, SharedBytes message);
     void takeCatalog(SharedJobCatalog catalog);
     void tick();
     void reconcile();
     std::vector<Job*> runningJobs();
     void removeUnusedFolders();
+    void followSettings(Job& job, const CatalogJob& wanted);
     void run(Job& job, const CatalogJob& settings, const Roster& roster);
     void stop(std::uint64_t generation, Job& job);
     // These two block, on files_ and on cleaner_.
@@ -57,6 +62,7 @@ private:
     const MachineOptions& options_;
     Env env_;
     RosterFollower& follower_;
+    MachineForecasts& forecasts_;
     std::atomic<std::uint64_t> rosterVersion_;
     SharedJobCatalog current_;
     std::map<std::uint64_t, std::unique_ptr<Job>> jobs_;  // by generation

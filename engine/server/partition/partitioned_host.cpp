@@ -1,5 +1,6 @@
 #include "engine/server/partition/partitioned_host.h"
 
+#include "engine/cluster/membership/generation_change.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/membership/succession.h"
 #include "engine/cluster/overview/overview_service.h"
@@ -53,6 +54,11 @@ constexpr char kNoLeaderOfUndivided[] =
     "machine: no leader: most control machines are unreachable, the next edge is waiting, or this "
     "machine was removed: read the log of an edge";
 
+BalanceMode balanceOf(const RunWords& words)
+{
+    return named<BalanceMode>(words.balance).value_or(BalanceMode::kOff);
+}
+
 class PartitionedHost {
 public:
     explicit PartitionedHost(MachineOptions options) : options_(std::move(options)) {}
@@ -62,7 +68,8 @@ public:
         FS_TRY_STATUS(open());
         std::uint32_t format = now_.roster.dataFormat;
         const bool upgrades = awaitsUpgrade(now_.roster);
-        const std::uint64_t generation = now_.roster.generation;
+        std::uint64_t generation = now_.roster.generation;
+        const MachineRoles roles = now_.self.roles;
         UsageMeter usage(options_.folder.path, UsageMeter::Scope::kWithChildren);
         for (Bytes settings = now_.roster.settings; !options_.stopAsked();) {
             FS_TRY_STATUS(follower_.follow(options_.folder, *wires_, now_));
@@ -72,12 +79,11 @@ public:
                 std::this_thread::sleep_for(kFlushTakes);
                 return {};
             }
-            if (generation != now_.roster.generation || upgrades != awaitsUpgrade(now_.roster)) {
-                const std::string changed = upgrades ? "data format" : "generation";
-                options_.log(LogLevel::kInfo, {LogTopic::kMachine,
-                                               "machine: the " + changed + " changed: restarting"});
-                std::this_thread::sleep_for(kFlushTakes);
-                CrashHandler::startAnew();
+            if (upgrades != awaitsUpgrade(now_.roster)) restart("the data format changed");
+            if (std::exchange(generation, now_.roster.generation) != now_.roster.generation) {
+                if (!jobs_ || roles != now_.self.roles) restart("the machine has other duties");
+                FS_TRY_STATUS(switchGeneration());
+                settings = now_.roster.settings;
             }
             if (jobs_) jobs_->follow(now_.roster);
             // Workers read the stored settings, so they restart only after follow().
@@ -102,15 +108,75 @@ public:
 private:
     const ClusterRules& rules() const { return kind_.rules; }
 
+    [[noreturn]] void restart(const std::string& reason)
+    {
+        options_.log(LogLevel::kInfo, {LogTopic::kMachine, "machine: " + reason + ": restarting"});
+        std::this_thread::sleep_for(kFlushTakes);
+        CrashHandler::startAnew();
+    }
+
+    Result<RunWords> readWords() const
+    {
+        return now_.self.is(MachineRole::kControl) ? options_.readSettings(now_.roster.settings)
+                                                   : RunWords{};
+    }
+
+    // Replaces only what belongs to the deployed job.
+    Status switchGeneration()
+    {
+        FS_TRY(const RunWords words, readWords());
+        if (services_.producers && !services_.producers->serves(words))
+            restart("the producers' endpoint changed");
+        const auto endWorkers = [this](const auto& done) {
+            machine_->endGeneration([done] { done(true); });
+        };
+        if (!await(kLastOwnerStopsWithin, endWorkers)) restart("a replaced worker does not exit");
+        services_.cleaner.reset();
+        repairs_->strand.stop();
+        FS_TRY_STATUS(prepareGenerationFolder(disk_, options_, now_.roster));
+        services_.forecasts->configure(now_.roster.settings);
+        services_.alerts->configure(now_.roster);
+        if (options_.pgServer != nullptr) options_.pgServer->replaceJob(now_.roster.partitions);
+        FS_TRY_STATUS(EngineHost::runOn(*env_, [&]() -> Status {
+            repairs_.reset();
+            FS_TRY_STATUS(machine_->beginGeneration(now_.roster, balanceOf(words)));
+            connectWorkers();
+            return {};
+        }));
+        options_.log(LogLevel::kInfo,
+                     {LogTopic::kMachine, "machine: the job has switched to generation "
+                                              + generationName(now_.roster.generation)});
+        return openJobServices(words);
+    }
+
+    void connectWorkers()
+    {
+        repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
+        repairs_->driver.start();
+        workers_.reportTo(machine_->agent(), std::bind_front(&PartitionMachine::route, &*machine_),
+                          repairs_->driver);
+    }
+
+    Status openJobServices(const RunWords& words)
+    {
+        if (services_.producers) {
+            services_.producers->setPartitions(now_.roster.partitions);
+        } else {
+            FS_TRY(services_.producers,
+                   ProducerRelay::open(options_, now_, words, *wires_, machine_->services()));
+        }
+        if (now_.self.is(MachineRole::kNode) && !rules().usesMachineFolder)
+            services_.cleaner.emplace(options_, now_, *env_, workers_);
+        return {};
+    }
+
     Status open()
     {
         const MachineFolder& folder = options_.folder;
         const DataDirectory data = folder.path;
         FS_TRY(now_, folder.read());
         FS_TRY_STATUS(checkListen(options_, now_.self));
-        FS_TRY(const RunWords words, now_.self.is(MachineRole::kControl)
-                                         ? options_.readSettings(now_.roster.settings)
-                                         : RunWords{});
+        FS_TRY(const RunWords words, readWords());
         disk_.keepPrivate(folder.path);
         FS_TRY(lock_, disk_.lock(data.lock()).during("use data directory " + folder.path));
         FS_TRY_STATUS(stampDataFormat(disk_, data, now_.roster.dataFormat));
@@ -136,10 +202,7 @@ private:
             std::bind_front(&AlertMonitor::setLoadHistory, &services_.alerts->monitor()));
         FS_TRY_STATUS(EngineHost::runOn(*env_, [&] { return startMachine(words); }));
         FS_TRY_STATUS(listenAsMachine(*wires_, options_, now_.self));
-        FS_TRY(services_.producers,
-               openProducerRelay(options_, now_, words, *wires_, machine_->services()));
-        if (now_.self.is(MachineRole::kNode) && !rules().usesMachineFolder)
-            services_.cleaner.emplace(options_, now_, *env_, workers_);
+        FS_TRY_STATUS(openJobServices(words));
         options_.log(LogLevel::kInfo,
                      {LogTopic::kMachine,
                       "machine: " + now_.self.name + " has roles " + rolesText(now_.self.roles)});
@@ -188,7 +251,7 @@ private:
     {
         PartitionMachine::Options machine{now_.self, now_.roster, programVersion(),
                                           options_.protocol};
-        machine.balance = named<BalanceMode>(words.balance).value_or(BalanceMode::kOff);
+        machine.balance = balanceOf(words);
         machine.log = options_.log;
         machine.awaitedMachines = options_.awaitedMachines;
         machine.services = {makeInvitationService, makeLogRelay};
@@ -204,7 +267,7 @@ private:
         if (options_.metrics != nullptr)
             machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
         services_.alerts->addTo(machine);
-        if (now_.roster.awaitsJob) machine.services.emplace_back(makeNoJobGate);
+        machine.services.emplace_back(makeNoJobGate);
         if (rules().engineManagesNodes)
             addUndivided(machine);
         else
@@ -217,7 +280,7 @@ private:
             return std::make_unique<GenerationCoordinator>(port);
         });
         if (rules().dividesJob && now_.roster.change.step != GenerationStep::kBuilding)
-            jobs_.emplace(options_, now_, *env_, follower_).addTo(machine);
+            jobs_.emplace(options_, now_, *env_, follower_, *services_.forecasts).addTo(machine);
         machine.services.emplace_back(makeJobManager);
         history_.addTo(machine);
         machine_.emplace(*env_, std::move(machine), workers_);
@@ -227,11 +290,8 @@ private:
         history_.connect(machine_->services());
         services_.alerts->connect(*machine_);
         services_.forecasts->listen(machine_->services());
-        repairs_ = std::make_unique<Repairs>(*env_, machine_->agent(), options_, now_.roster);
-        repairs_->driver.start();
+        connectWorkers();
         services_.drills = obeyDrills(*machine_, workers_, options_.folder, stopping_);
-        workers_.reportTo(machine_->agent(), std::bind_front(&PartitionMachine::route, &*machine_),
-                          repairs_->driver);
         FS_TRY_STATUS(machine_->start());
         if (jobs_) jobs_->start(*machine_);
         services_.views = serveViews(options_, now_.roster, machine_->services(), strand_,
@@ -354,7 +414,7 @@ private:
         std::optional<MachineAlerts> alerts;
         std::optional<MachineForecasts> forecasts;
         std::shared_ptr<void> drills;
-        std::shared_ptr<void> producers;
+        std::unique_ptr<ProducerRelay> producers;
         std::shared_ptr<void> views;
         std::shared_ptr<void> tasks;
         std::shared_ptr<void> log;

@@ -444,7 +444,7 @@ Status runWorker(const MachineOptions& options, std::uint32_t partition)
     yieldToParentProcess();
     nameThisThread("foreshard-p" + std::to_string(partition));
     FS_TRY(Membership here, options.folder.read());
-    // The machine is about to restart with a new generation.
+    // The machine is about to switch to a new generation.
     if (partition >= partitionCountOf(here.roster))
         return Error{Errc::kStale, "the cluster no longer has " + partitionName(partition)};
     const TimeAccountScope timed(here.self.name);

@@ -5,7 +5,7 @@ fs_add_module(server_pgwire
     SOURCES catalog.cpp catalog_objects.cpp catalog_rows.cpp catalog_tables.cpp catalog_types.cpp
         catalog_rewrite.cpp catalog_source.cpp names.cpp prepare_query.cpp
         relations.cpp resolve_names.cpp
-        changes.cpp client_encoding.cpp commands.cpp copy_format.cpp http_input.cpp row_input.cpp
+        changes.cpp client_encoding.cpp commands.cpp copy_format.cpp http_input.cpp row_input.cpp script_channel.cpp
         cursor.cpp login.cpp parameters.cpp selects.cpp server.cpp session.cpp settings.cpp
         socket_channel.cpp system_tables.cpp table_reader.cpp value_writer.cpp values.cpp wire.cpp
     DEPENDS fs_server_views

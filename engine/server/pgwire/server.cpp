@@ -139,12 +139,30 @@ public:
     {
         log_ = std::move(log);
         catalog_ = catalog;
-        replicas_.emplace(ViewReplicas::Options{partitions, viewBytesMax(), std::move(send)})
-            .start();
+        replicas_.emplace(ViewReplicas::Options{partitions, viewBytesMax(), std::move(send)});
+        if (!listener_.valid()) return;
+        startReplicas();
         if (http_ && catalog != nullptr) http_->start(*catalog, *replicas_);
         const std::lock_guard lock(mutex_);
         threads_.push_back(startHelperThread("fs-pg-listen", [this] { acceptAll(); }));
     }
+
+    Status runOperatorSession(Channel& channel, const std::string& name) override
+    {
+        startReplicas();
+        FS_TRY(const Settings settings, Settings::of({{"user", name}}, true));
+        const std::unique_ptr<ChangeSession> changes =
+            catalog_->openSession(*replicas_, memory_, name);
+        Wire wire(channel);
+        std::atomic<bool> isCancelled{false};
+        FS_TRY_STATUS(
+            runSession({channel, wire, *changes, memory_, isCancelled,
+                        std::chrono::seconds(options_.timeoutSeconds), changes.get(), true},
+                       settings));
+        return wire.flush();
+    }
+
+    void replaceJob(std::uint32_t partitions) override { replicas_->replaceJob(partitions); }
 
     void receive(std::uint32_t partition, const SharedBytes& message) override
     {
@@ -166,6 +184,11 @@ private:
         bool hasThread = false;
         bool isLoggedIn = false;
     };
+
+    void startReplicas()
+    {
+        std::call_once(replicasStarted_, [this] { replicas_->start(); });
+    }
 
     void acceptAll()
     {
@@ -308,6 +331,7 @@ private:
     bool needsTls_ = true;
     UniqueFd listener_;
     std::optional<ViewReplicas> replicas_;
+    std::once_flag replicasStarted_;
     CatalogAccess* catalog_ = nullptr;
     std::unique_ptr<HttpInput> http_;
     LogSink log_;
@@ -322,6 +346,11 @@ private:
 };
 
 }  // namespace
+
+std::unique_ptr<Server> Server::withoutAddress(const ServerOptions& options)
+{
+    return std::make_unique<ThreadedServer>(options, Users());
+}
 
 Result<std::unique_ptr<Server>> Server::listen(const ServerOptions& options)
 {

@@ -24,6 +24,7 @@ struct ServerOptions {
 };
 
 class CatalogAccess;
+class Channel;
 
 class Server {
 public:
@@ -31,6 +32,8 @@ public:
 
     // Null without an address. Clients wait until start(). kInvalid; kBusy: the port is taken.
     static Result<std::unique_ptr<Server>> listen(const ServerOptions& options);
+    // Accepts no connection, and serves only runOperatorSession().
+    static std::unique_ptr<Server> withoutAddress(const ServerOptions& options);
     // Closes all connections.
     virtual ~Server() = default;
 
@@ -39,6 +42,10 @@ public:
     // server.
     virtual void start(std::uint32_t partitions, Send send, LogSink log,
                        CatalogAccess* catalog) = 0;
+    // The deployed job has another generation. Ends only the subscriptions of its views.
+    virtual void replaceJob(std::uint32_t partitions) = 0;
+    // Blocks, for a client that has proven its role elsewhere. REQUIRES: start() with a catalog.
+    virtual Status runOperatorSession(Channel& channel, const std::string& name) = 0;
     virtual std::uint64_t viewBytesMax() const = 0;
     // REQUIRES: start() has been called.
     virtual void receive(std::uint32_t partition, const SharedBytes& message) = 0;

@@ -16,6 +16,8 @@ constexpr Nanos kStaleAfter = 3s;
 constexpr Nanos kUnusedViewLasts = 1h;
 constexpr Nanos kAskWaiterEvery = 50ms;
 
+Error jobHasChanged() { return {Errc::kUnavailable, "the job has changed: repeat the statement"}; }
+
 // A partition's `rows` is a RowIndex.
 template <class Partition>
 sql::RowPages rowsOfPartitions(const std::vector<Partition>& partitions, const sql::Output& view,
@@ -95,6 +97,19 @@ void ViewReplicas::receive(std::uint32_t partition, const SharedBytes& bytes)
     strand_.post([this, partition, bytes] {
         std::optional<ViewMessage> message = decodeViewMessage(bytes);
         if (message && partition < options_.partitions) take(partition, std::move(*message));
+        changed_.notify_all();
+    });
+}
+
+void ViewReplicas::replaceJob(std::uint32_t partitions)
+{
+    strand_.post([this, partitions] {
+        const Lock lock(mutex_);
+        for (const auto& [view, replica] : std::map(replicas_))
+            fail(*replica, jobHasChanged());
+        views_.reset();
+        options_.partitions = partitions;
+        statuses_ = std::vector<ViewMessage>(partitions);
         changed_.notify_all();
     });
 }
@@ -228,8 +243,7 @@ void ViewReplicas::tick()
         std::erase_if(replica->subscribers, [](const auto& one) { return one.expired(); });
         if (replica->subscribers.empty() && now - replica->usedAt > kUnusedViewLasts)
             replicas_.erase(view);
-        if (views_ && encodedViews_.find(view) == Bytes::npos)
-            fail(*replica, {Errc::kUnavailable, "the job has changed: repeat the statement"});
+        if (views_ && encodedViews_.find(view) == Bytes::npos) fail(*replica, jobHasChanged());
         for (std::uint32_t partition = 0; partition < options_.partitions; ++partition)
             if (now - replica->partitions[partition].askedAt > kAskAgainAfter / 2)
                 askForRows(*replica, partition);

@@ -23,6 +23,8 @@ public:
     // Call start() once replies can arrive. Any thread.
     void start();
     void receive(std::uint32_t partition, const SharedBytes& bytes);
+    // Forgets the views and their copies.
+    void replaceJob(std::uint32_t partitions);
 
     Result<ViewList> views(const MayWait& mayWait) override;
     sql::SqlDialect dialect() const override { return dialect_; }

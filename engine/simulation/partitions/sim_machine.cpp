@@ -23,11 +23,9 @@ public:
           id_(world_.startProcess(self_.name, {&host.logDisk_, &world_.sites().addNetwork()})),
           local_(world_.env(world_.strand(id_, "machine"))),
           env_{local_.strand, local_.disk, *this, local_.random},
-          machine_(env_, options(), *this),
-          repairId_(world_.startProcess(self_.name + " repair", {host.dataDisk_})),
-          repairs_(env_.strand, world_.env(world_.strand(repairId_, "repair")),
-                   machine_.agent().losses(), repairOptions())
+          machine_(env_, options(), *this)
     {
+        openRepairs();
         env_.strand.post([this] {
             if (const Status status = boot(); !status.ok()) fail(status.error());
         });
@@ -62,7 +60,7 @@ public:
                 partition, epoch, host_.index_, *host_.dataDisk_, env_.strand, machine_.agent(),
                 [this, partition] {
                     host_.workers_.erase(partition);
-                    repairs_.workerEnded(partition);
+                    repairs_->workerEnded(partition);
                 },
                 std::bind_front(&PartitionMachine::route, &machine_, partition), host_.roster_});
     }
@@ -108,15 +106,45 @@ private:
         return made;
     }
 
-    // As in `serve`, the workers that start before a restart already read the new roster.
     void store(const Roster& roster)
     {
         if (roster.version <= host_.roster_.version) return;
         const Roster before = std::exchange(host_.roster_, roster);
         if (before.generation != roster.generation)
-            env_.strand.postAfter(300ms, [this] { exit(50ms); });
+            switchGeneration();
         else if (before.settings != roster.settings)
             machine_.agent().restartWorkers();
+    }
+
+    void switchGeneration()
+    {
+        if (stopping_) return exit(50ms);
+        if (std::exchange(switching_, true)) return;
+        machine_.endGeneration([this] {
+            world_.at(world_.now(), lifetime_.guard([this] {
+                world_.crash(repairId_, Ending::kKilled);
+                env_.strand.postAfter(1ms * (env_.random.next() % 50),
+                                      [this] { beginGeneration(); });
+            }));
+        });
+    }
+
+    void beginGeneration()
+    {
+        switching_ = false;
+        startedWith_ = host_.roster_;
+        repairs_.reset();
+        FS_CHECK(machine_.beginGeneration(startedWith_, BalanceMode::kOff).ok());
+        openRepairs();
+        repairs_->start();
+        if (forwarder_) forwarder_->setPartitions(startedWith_.partitions);
+    }
+
+    void openRepairs()
+    {
+        repairId_ = world_.startProcess(self_.name + " repair", {host_.dataDisk_});
+        repairs_.emplace(env_.strand, world_.env(world_.strand(repairId_, "repair")),
+                         machine_.agent().losses(), repairOptions());
     }
 
     RepairDriver::Options repairOptions()
@@ -139,7 +167,7 @@ private:
 
     Status boot()
     {
-        repairs_.start();
+        repairs_->start();
         FS_TRY_STATUS(machine_.start());
         FS_TRY_STATUS(open(kOperator, env_.strand, [this](const auto&, const SharedBytes& bytes) {
             const Result<Message> message = decode(bytes);
@@ -193,12 +221,13 @@ private:
     Env local_;
     Env env_;
     PartitionMachine machine_;
-    ProcessId repairId_;  // a simulated process has one disk
-    RepairDriver repairs_;
+    ProcessId repairId_{};  // a simulated process has one disk
+    std::optional<RepairDriver> repairs_;
     std::unique_ptr<ControlMember> member_;
     std::optional<ProducerForwarder> forwarder_;
     bool leads_ = false;
     bool stopping_ = false;
+    bool switching_ = false;
     Lifetime lifetime_;
 };
 
@@ -235,7 +264,7 @@ void SimMachine::kill(Ending ending)
 
 void SimMachine::restartGracefully(Nanos downFor)
 {
-    if (!process_ || std::exchange(process_->stopping_, true)) return;
+    if (!process_ || process_->switching_ || std::exchange(process_->stopping_, true)) return;
     process_->env_.strand.post([this, downFor] {
         process_->machine_.agent().drain([this, downFor](bool) {
             process_->env_.strand.post([this, downFor] {

@@ -1,8 +1,11 @@
 // The console on a real cluster whose jobs psql has created.
 #include "tests/app/console/console_rig.h"
+#include "ui/board/all_jobs_view.h"
 #include "ui/overview/stage_card.h"
+#include "ui/workbench/sql_editor.h"
 
 #include <QComboBox>
+#include <QTabWidget>
 #include <QTableView>
 
 using namespace foreshard;
@@ -19,6 +22,27 @@ bool runInPsql(const QString& printed, const QString& statements)
                QStringLiteral("sh"),
                {QStringLiteral("-c"), command + QStringLiteral(" -Xqc \"$0\""), statements})
            == 0;
+}
+
+void runInWorkbench(ConsoleRig& rig, const char* statements)
+{
+    auto& editor = rig.control<ui::SqlEditor>("Ad hoc query");
+    editor.replaceText(QLatin1String(statements));
+    editor.selectAll();
+    QVERIFY(rig.press("Run query"));
+}
+
+// To the first machine that does not own the partition.
+void dragPartition(ui::ShardBoard& board, std::uint32_t partition)
+{
+    for (const auto& [frame, place] : std::map(board.places().frames)) {
+        if (frame.partition != partition) continue;
+        const NodeId other = board.shownNodes().at(board.shownNodes()[0] == frame.node ? 1 : 0);
+        const QPoint to = board.columnRect(other).center();
+        QTest::mousePress(board.viewport(), Qt::LeftButton, {}, board.headerRect(frame).center());
+        QTest::mouseMove(board.viewport(), to);
+        QTest::mouseRelease(board.viewport(), Qt::LeftButton, {}, to);
+    }
 }
 
 }  // namespace
@@ -71,6 +95,52 @@ private Q_SLOTS:
         QVERIFY(shows("large"));
         QVERIFY(runInPsql(printed, QStringLiteral("DROP MATERIALIZED VIEW large CASCADE")));
         QVERIFY(shows(""));
+    }
+
+    void workbench_createsJobs_whichTheBoardMoves()
+    {
+        ConsoleRig rig;
+        const ui::SavedCluster cluster = rig.localCluster();
+        rig.run(QStringLiteral("cluster up --machines 2 --data ") + cluster.where);
+        rig.reopen(cluster);
+        QVERIFY(rig.press("Write a job"));
+        QVERIFY(rig.says("Run on"));
+        rig.control<QTabWidget>("Parts of the job").setCurrentIndex(2);
+        rig.control<QComboBox>("Input of the query").setCurrentIndex(2);
+        runInWorkbench(rig,
+                       "CREATE TABLE t (n int); INSERT INTO t VALUES (20), (22);"
+                       "CREATE MATERIALIZED VIEW kept AS TABLE t;"
+                       "CREATE MATERIALIZED VIEW total AS SELECT sum(n) FROM t; TABLE total");
+        QVERIFY(rig.says("Result rows: 1."));
+        QCOMPARE(rig.control<QTableView>("Rows of the query").model()->index(0, 0).data(),
+                 QStringLiteral("42"));
+        runInWorkbench(rig, "BEGIN; INSERT INTO t VALUES (1)");
+        QVERIFY(rig.says("the transaction is rolled back"));
+        runInWorkbench(rig, "SELECT 1;\nSELECT missing FROM t");
+        QVERIFY(rig.says("Statement 2 failed. Line 2:"));
+        runInWorkbench(rig, "DROP TABLE t CASCADE");
+        QVERIFY(rig.says("for good"));
+        QVERIFY(rig.press("Cancel"));
+        runInWorkbench(rig, "TABLE t");
+        QVERIFY(rig.says("Result rows: 2."));
+
+        rig.click(cluster);
+        rig.console->entries().find(cluster)->view->showView(QStringLiteral("all-jobs"));
+        const auto machinesOf = [&](std::size_t object) {
+            const CatalogEntry entry = rig.bridge(cluster).newest()->catalog.at(object);
+            return entry.state == "running" ? entry.machines : std::vector<std::string>();
+        };
+        QVERIFY(eventually([&] { return !machinesOf(1).empty() && !machinesOf(2).empty(); }));
+        const auto* view = rig.window().findChild<ui::AllJobsView*>();
+        QVERIFY(eventually(
+            [&] { return view->board() && view->board()->places().frames.size() == 2; }));
+        const std::vector<std::string> kept = machinesOf(1);
+        QVERIFY(machinesOf(2) != kept);
+        dragPartition(*view->board(), 1);
+        QVERIFY(rig.says("Move total to"));
+        QVERIFY(rig.press("Move partition"));
+        QVERIFY(eventually([&] { return machinesOf(2) == kept; }));
+        QCOMPARE(machinesOf(1), kept);
     }
 };
 

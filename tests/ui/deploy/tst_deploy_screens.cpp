@@ -129,7 +129,7 @@ private Q_SLOTS:
         QCOMPARE(w.link.sent.at(0).sql, "SELECT 1");
 
         w.link.connection = LinkState::kLost;
-        QVERIFY(w.shows(u"machines restart") && !w.deployed);
+        QVERIFY(w.shows(u"cluster to switch") && !w.deployed);
         w.link.connection = LinkState::kConnected;
         w.link.status.job = {JobPhase::kRunning, 1, 2};
         w.link.status.job.task = {w.link.sent.at(0).task, JobAction::kDeploy, JobTaskState::kDone};

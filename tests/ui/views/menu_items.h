@@ -32,6 +32,7 @@ constexpr Tested kTested[] = {
     {"Drills", kTabsTest},
     {"Versions", kTabsTest},
     {"Jobs", kTabsTest},
+    {"All jobs", kTabsTest},
     {"Board", kTabsTest},
     {"Timeline", kTabsTest},
     {"Heatmap", kTabsTest},

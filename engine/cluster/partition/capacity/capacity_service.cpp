@@ -1,7 +1,5 @@
 #include "engine/cluster/partition/capacity/capacity_service.h"
 
-#include "engine/cluster/partition/capacity/capacity_messages.h"
-#include "engine/cluster/partition/capacity/job_demand.h"
 #include "engine/common/wire/codec.h"
 #include "engine/control/memory/load_archive.h"
 #include "engine/control/scaling/capacity_keeper.h"
@@ -9,14 +7,12 @@
 namespace foreshard {
 namespace {
 
-constexpr Nanos kOutlookEvery = 1500ms;
 constexpr Nanos kRemovalTimeout = 2s;
 // Without autoscaling, a shorter history is not worth the start of the predictor.
 constexpr std::size_t kMinutesWorthAdvice = 60;
 // Guests take over operators only, so more machines than partitions need this share of the load.
 constexpr double kOperatorShareForGuests = 0.5;
 constexpr Nanos kGuestsStayUseful = 60s;
-constexpr double kShownPartitionWeight = 1.5;
 
 // What depends on the settings.
 struct Sizing {
@@ -38,40 +34,31 @@ struct Sizing {
     Lifetime lifetime;
 };
 
-// That of the busiest partition, with the counters of all. The partition `shown` is preferred, so
-// that the status does not alternate between equals.
-PredictorStatus predictorOfCluster(const CoordinatorView& view, std::size_t& shown)
-{
-    const auto rank = [](const CoordinatorView::Partition& partition, double weight) {
-        return std::pair(!partition.summary.predictor.gate.empty() && !partition.replaced,
-                         weight * partition.forecast.value_or(0));
-    };
-    const std::vector<CoordinatorView::Partition>& all = view.partitions();
-    for (std::size_t id = 0; id < all.size(); ++id)
-        if (rank(all[id], 1) > rank(all[shown], kShownPartitionWeight)) shown = id;
-    PredictorStatus status = all.at(shown).summary.predictor;
-    status.answered = status.missed = 0;
-    for (const CoordinatorView::Partition& partition : all) {
-        status.answered += partition.summary.predictor.answered;
-        status.missed += partition.summary.predictor.missed;
-    }
-    return status;
-}
-
 class CapacityService final : public CoordinatorService {
 public:
-    CapacityService(const CapacityHost& host, CoordinatorPort port)
+    CapacityService(CapacityHost& host, CoordinatorPort port)
         : host_(host),
           port_(std::move(port)),
           sizing_(std::make_unique<Sizing>(host_, port_)),
-          told_(port_.view.partitions().size()),
           failovers_(port_.view.table().failovers)
     {
-        listeners_.push_back(port_.services.listen(
-            kDemandService, port_.env.strand, std::bind_front(&CapacityService::onDemand, this)));
-        listeners_.push_back(port_.services.listen(
-            kAdviceService, port_.env.strand, std::bind_front(&CapacityService::onAdvice, this)));
+        listener_ = port_.services.listen(kAdviceService, port_.env.strand,
+                                          std::bind_front(&CapacityService::onAdvice, this));
+        host_.demand.outlook = std::bind_front(&CapacityService::outlook, this);
+        host_.demand.addCapacity = [this](ClusterSnapshot& status) {
+            status.capacity = sizing_->keeper.snapshot();
+            status.capacity.provisioner = sizing_->settings.provisioner;
+            status.capacity.problem = sizing_->sizer.status().problem;
+        };
     }
+
+    ~CapacityService() override
+    {
+        host_.demand.outlook = {};
+        host_.demand.addCapacity = {};
+    }
+    CapacityService(const CapacityService&) = delete;
+    CapacityService& operator=(const CapacityService&) = delete;
 
     void tick() override
     {
@@ -79,17 +66,17 @@ public:
         if (!port_.view.allowsGuests()) return;
         if (sizing_->settings != host_.settings) sizing_ = std::make_unique<Sizing>(host_, port_);
         const Instant now = port_.env.strand.now();
-        const JobDemand::Totals totals = demand_.totals();
+        const JobDemand::Totals totals = host_.demand.totals();
         Effects effects;
         choosePredictor();
         watchFailovers();
         sizing_->archive.record(now, totals.sample, {});
-        if (LoadSeries backfill = demand_.takeBackfill(); !backfill.minutes.empty())
+        if (LoadSeries backfill = deployed_.demand().takeBackfill(); !backfill.minutes.empty())
             sizing_->archive.seedBackfill(std::move(backfill), effects);
         resize(now, totals, effects);
-        sizing_->keeper.tick(
-            now, {totals.load, totals.knownWork, sizing_->sizer.status(), demand_.takeCounts()},
-            false, effects);
+        sizing_->keeper.tick(now,
+                             {totals.load, totals.knownWork, sizing_->sizer.status(), takeCounts()},
+                             false, effects);
         sizing_->archive.flush(false, effects);
         askForAdvice(now);
         perform(std::move(effects));
@@ -122,22 +109,30 @@ public:
         return true;
     }
 
-    void complete(ClusterSnapshot& status) override
-    {
-        status.capacity = sizing_->keeper.snapshot();
-        status.capacity.provisioner = sizing_->settings.provisioner;
-        status.capacity.problem = sizing_->sizer.status().problem;
-        status.predictor = predictorOfCluster(port_.view, shownPartition_);
-    }
+    void complete(ClusterSnapshot& status) override { deployed_.complete(status); }
 
 private:
-    struct Told {
-        Epoch epoch;
-        std::string predictor;
-        Nanos at{0};
-    };
-
     const CapacityState& state() const { return sizing_->keeper.core().state(); }
+
+    LateCounter::Counts takeCounts()
+    {
+        LateCounter::Counts all;
+        for (DemandService* const job : host_.demand.jobs) {
+            const LateCounter::Counts counts = job->demand().takeCounts();
+            all.records += counts.records;
+            all.late += counts.late;
+        }
+        return all;
+    }
+
+    std::uint32_t partitionCount() const
+    {
+        std::size_t count = 0;
+        for (const DemandService* const job : host_.demand.jobs)
+            if (job != &deployed_ || !port_.keeper.roster().awaitsJob)
+                count += job->port().view.partitions().size();
+        return static_cast<std::uint32_t>(std::max<std::size_t>(count, 1));
+    }
 
     void choosePredictor()
     {
@@ -181,8 +176,7 @@ private:
         const Nanos now = port_.view.now();
         if (totals.operators > kOperatorShareForGuests * totals.load)
             guestsUsefulUntil_ = now + kGuestsStayUseful;
-        const auto partitions = static_cast<std::uint32_t>(port_.view.partitions().size());
-        const std::uint32_t most = std::max(partitions, state().settings.minNodes);
+        const std::uint32_t most = std::max(partitionCount(), state().settings.minNodes);
         if (state().requested <= most || now < guestsUsefulUntil_) return {state().requested};
         return {most,
                 "more machines are wanted than there are partitions, and most of the work is "
@@ -193,11 +187,12 @@ private:
     {
         // A leader that is cut off takes the other machines for lost.
         if (!port_.view.hearsQuorum()) return;
-        port_.lendMachines(state().settings.mode == AutoscaleMode::kAuto);
         const MachineSizer::Steps steps =
             sizing_->sizer.tick(now, wish(totals), host_.outcome(), effects);
-        for (const Machine& machine : steps.drain)
-            port_.drain(machine);
+        for (const DemandService* const job : host_.demand.jobs) {
+            job->port().lendMachines(state().settings.mode == AutoscaleMode::kAuto);
+            std::ranges::for_each(steps.drain, job->port().drain);
+        }
         if (steps.scale) host_.scale(*steps.scale);
         for (const std::string& name : steps.remove)
             port_.keeper.request(LeaveAsked{name}, kRemovalTimeout, [](const Status&) {});
@@ -220,28 +215,17 @@ private:
             sizing_->keeper.heard(*reply);
     }
 
-    void onDemand(const ServicePeer& from, const SharedBytes& bytes)
+    // Only the deployed job's partitions have the endpoint of an external predictor. The others
+    // reach it through the leader.
+    OutlookMessage outlook(bool isDeployed) const
     {
-        const std::vector<PartitionAssignment>& rows = port_.view.table().rows;
-        if (from.partition >= told_.size() || rows[from.partition].owner != from.machine) return;
-        const std::optional<PartitionDemand> demand = decodeDemand(bytes);
-        if (!demand || !port_.view.isComplete()) return;
-        demand_.heard(from.partition, *demand);
         const bool isShared = host_.settings.predictor == CapacitySettings::Predictor::kShared;
-        Told next{rows[from.partition].epoch, isShared ? predictor_ : "", port_.view.now()};
-        Told& told = told_[from.partition];
-        if (told.epoch == next.epoch && told.predictor == next.predictor
-            && next.at - told.at < kOutlookEvery)
-            return;
-        told = std::move(next);
         const CapacityCore& core = sizing_->keeper.core();
-        JobOutlook outlook{sizing_->archive.nowMs(), core.terms().leadMs, core.terms().lateAfterMs,
-                           demand_.shareOf(from.partition)};
+        JobOutlook outlook{sizing_->archive.nowMs(), core.terms().leadMs, core.terms().lateAfterMs};
         if (informsIntervals(core.advice().gate)) outlook.advice = core.advice();
         outlook.advice.rates = {};
         outlook.expectations = state().expectations;
-        port_.services.send(from, kDemandService,
-                            encodeOutlook({told.predictor, std::move(outlook)}));
+        return {isShared || !isDeployed ? predictor_ : "", std::move(outlook)};
     }
 
     void perform(Effects effects)
@@ -269,22 +253,20 @@ private:
                           sizing_->lifetime.guard(done));
     }
 
-    const CapacityHost& host_;
+    CapacityHost& host_;
     CoordinatorPort port_;
     std::unique_ptr<Sizing> sizing_;
-    JobDemand demand_{port_.view};
-    std::string predictor_;   // the machine that is asked for advice; empty: none
-    std::vector<Told> told_;  // by partition
+    DemandService deployed_{host_.demand, port_, true};
+    std::string predictor_;  // the machine that is asked for advice; empty: none
     std::uint64_t failovers_;
     std::optional<Nanos> failedAt_;
     Nanos guestsUsefulUntil_{0};
-    std::size_t shownPartition_ = 0;
-    std::vector<std::shared_ptr<void>> listeners_;
+    std::shared_ptr<void> listener_;
 };
 
 }  // namespace
 
-std::unique_ptr<CoordinatorService> makeCapacityService(const CapacityHost& host,
+std::unique_ptr<CoordinatorService> makeCapacityService(CapacityHost& host,
                                                         const CoordinatorPort& port)
 {
     return std::make_unique<CapacityService>(host, port);

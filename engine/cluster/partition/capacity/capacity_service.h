@@ -1,6 +1,7 @@
 #pragma once
-// The part of the coordinator that holds the job's load history, sizes the cluster, and tells the
-// partitions which machine has the predictor. It knows no particular provisioner or model.
+// The part of the coordinator that holds the load history of all jobs, sizes the cluster, and
+// chooses the predictor's machine. It knows no particular provisioner or model.
+#include "engine/cluster/partition/capacity/demand_service.h"
 #include "engine/cluster/partition/capacity/machine_sizer.h"
 #include "engine/cluster/partition/coordinator/coordinator_service.h"
 
@@ -33,10 +34,11 @@ struct CapacityHost {
     std::function<std::optional<Status>()> outcome = {};
     std::function<void()> onTick = {};  // while this machine is the coordinator
     std::function<void(const LoadSeries&)> onLoadHistory = {};  // see LoadArchive
+    ClusterDemand demand = {};
 };
 
 // `host` outlives the service.
-std::unique_ptr<CoordinatorService> makeCapacityService(const CapacityHost& host,
+std::unique_ptr<CoordinatorService> makeCapacityService(CapacityHost& host,
                                                         const CoordinatorPort& port);
 
 }  // namespace foreshard

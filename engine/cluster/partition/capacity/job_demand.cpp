@@ -117,11 +117,35 @@ Ppm JobDemand::meanCpu() const
     return live > 0 ? clampPpm(cpu / static_cast<double>(live)) : 0;
 }
 
-Ppm JobDemand::shareOf(std::uint32_t partition) const
+JobDemand::Totals JobDemand::sumOf(const std::vector<Totals>& jobs)
 {
-    double load = 0;
-    for (const Partition& one : partitions_)
-        load += one.load;
+    constexpr double kUnmeasuredShareMax = 0.1;
+    Totals all;
+    double unmeasured = 0;
+    for (const Totals& job : jobs) {
+        all.load += job.load;
+        all.operators += job.operators;
+        all.knownWork += job.knownWork;
+        if (job.sample.load == MinuteLoad::kMissing) unmeasured += job.load;
+    }
+    if (jobs.empty() || unmeasured > kUnmeasuredShareMax * all.load) return all;
+    // The cost and size of a record are those of the busiest job.
+    all.sample =
+        std::ranges::max(jobs, {}, [](const Totals& job) { return job.sample.load; }).sample;
+    if (all.sample.load == MinuteLoad::kMissing) return all;
+    all.sample.load = clampPpm(all.load * kOneNode);
+    all.sample.backlog = clampPpm(all.knownWork * kOneNode);
+    all.sample.cpu = 0;
+    all.sample.recordsPerSecond = 0;
+    for (const Totals& job : jobs) {
+        all.sample.cpu = clampPpm(static_cast<double>(all.sample.cpu) + job.sample.cpu);
+        all.sample.recordsPerSecond += job.sample.recordsPerSecond;
+    }
+    return all;
+}
+
+Ppm JobDemand::shareOf(std::uint32_t partition, double load) const
+{
     return load > 0 ? clampPpm(partitions_.at(partition).demand.offered / load * kOneNode) : 0;
 }
 

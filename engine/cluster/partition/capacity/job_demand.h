@@ -32,8 +32,10 @@ public:
     LateCounter::Counts takeCounts() { return std::exchange(counts_, {}); }
     // The sum of the partitions' backfills, once all with input have reported. Otherwise empty.
     LoadSeries takeBackfill();
-    // Of the job's load, for the partition's operators.
-    Ppm shareOf(std::uint32_t partition) const;
+    // Of the cluster's `load`, for the partition's operators.
+    Ppm shareOf(std::uint32_t partition, double load) const;
+    // Of several jobs. A small one without a measurement leaves no gap in the load history.
+    static Totals sumOf(const std::vector<Totals>& jobs);
 
 private:
     struct Partition {

@@ -66,6 +66,7 @@ bool MachineSizer::isLive(const Host& host) const
 bool MachineSizer::hasWork(const Host& host) const
 {
     if (view_.rules().engineManagesNodes) return servesUndivided(view_, host);
+    if (view_.others.used.contains(host.machine.name)) return true;
     return std::ranges::any_of(view_.table().rows, [&name = host.machine.name](const auto& row) {
         return row.owner == name || row.target == name || row.guest(name) != nullptr;
     });
@@ -83,7 +84,10 @@ bool MachineSizer::isFilled(const Host& host) const
                || (row.owner == name
                    && view_.workerState(row.partition) == PartitionState::kStarting);
     };
-    return isRunning(host) && std::ranges::count(view_.table().filled, name) > 0
+    // Without a deployed job, this table assigns nothing.
+    const bool onlyOthersRun =
+        view_.table().rows.front().owner.empty() && !view_.others.used.empty();
+    return isRunning(host) && (onlyOthersRun || std::ranges::count(view_.table().filled, name) > 0)
            && std::ranges::none_of(view_.table().rows, isArriving);
 }
 

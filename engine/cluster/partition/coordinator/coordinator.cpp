@@ -37,6 +37,18 @@ std::uint64_t jobOf(const CoordinatorScope& scope)
     return scope.roster == nullptr ? JobLoads::kDeployedJob : scope.roster->generation;
 }
 
+// Of the draft, so that jobs that decide in the same tick see each other's choices.
+OtherJobs sharesOf(const CoordinatorView& view, const PartitionTable& draft)
+{
+    OtherJobs own{PartitionPlacement(view, draft).ownShares(), {}, draft.cordoned, draft.balance};
+    for (const PartitionAssignment& row : draft.rows) {
+        own.used.insert({row.owner, row.target});
+        for (const PartitionGuest& guest : row.guests)
+            own.used.insert(guest.machine);
+    }
+    return own;
+}
+
 Result<PartitionTable> storedTable(const ControlOptions& options, const Roster& roster)
 {
     const std::uint32_t partitions = partitionCountOf(roster);
@@ -53,7 +65,7 @@ Result<PartitionTable> storedTable(const ControlOptions& options, const Roster& 
     return table;
 }
 
-// The first job arrives in one step, and counts once the machine has restarted with its generation.
+// The first job arrives in one step, and counts once the machine has begun its generation.
 bool hasJob(const Roster& roster, const PartitionTable& table)
 {
     return !roster.awaitsJob
@@ -132,8 +144,10 @@ Coordinator::Coordinator(Env env, RosterKeeper& keeper, const ControlOptions& op
       machines_(env.strand, options, [this](Effects effects) { perform(std::move(effects)); }),
       running_(kCoordinatorTick),
       began_(env.strand.now()),
-      seqs_{options.member->term() << kSeqBitsPerTerm, options.member->term() << kSeqBitsPerTerm}
+      seqs_{}
 {
+    seqs_.snapshot = seqs_.event =
+        std::max(options.member->term() << kSeqBitsPerTerm, *scope_.lastSeq);
 }
 
 Result<std::unique_ptr<Coordinator>> Coordinator::start(Env env, RosterKeeper& keeper,
@@ -189,6 +203,7 @@ Coordinator::~Coordinator()
     for (const char* door : {kCoordinator, "control", kOutsideDoor})
         env_.network.close(door);
     scope_.loads->remove(jobOf(scope_));
+    *scope_.lastSeq = std::max({*scope_.lastSeq, seqs_.snapshot, seqs_.event});
 }
 
 void Coordinator::tick()
@@ -215,9 +230,11 @@ void Coordinator::tick()
 void Coordinator::decide()
 {
     view_.others = scope_.loads->besides(jobOf(scope_));
+    if (scope_.roster != nullptr && core_.draft().balance != view_.others.balance)
+        repeat({.body = BalanceCommand{view_.others.balance}});
     if (hasJob(roster(), view_.table()))
         core_.decide(roster().change.step == GenerationStep::kPreparing);
-    scope_.loads->publish(jobOf(scope_), core_.shares());
+    scope_.loads->publish(jobOf(scope_), sharesOf(view_, core_.draft()));
     commit();
 }
 

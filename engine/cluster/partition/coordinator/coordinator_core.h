@@ -35,8 +35,7 @@ public:
     bool isCommitted() const { return view_.table().version == draft_.version; }
     // A leaving machine has no partition or shard, or no other machine could take them.
     bool isDrained(const std::string& machine) const;
-    // Of the draft, so that jobs that decide in the same tick see each other's choices.
-    OtherJobs shares() const { return {placement().ownShares(), draft_.cordoned}; }
+    const PartitionTable& draft() const { return draft_; }
 
 private:
     using Fitness = PartitionPlacement::Fitness;

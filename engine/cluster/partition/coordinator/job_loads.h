@@ -1,7 +1,9 @@
 #pragma once
 // JobLoads tells the coordinator of each job what the other jobs have placed on the machines. Pure.
-#include <cstdint>
+#include "engine/common/model/scaling/partition_table.h"
+
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -15,7 +17,10 @@ using MachineShares = std::map<std::string, MachineShare>;
 
 struct OtherJobs {
     MachineShares shares = {};
-    std::vector<std::string> cordoned = {};  // by the deployed job, for the whole cluster
+    std::set<std::string> used = {};  // as an owner, a target or a guest
+    // The deployed job's table has these two for the whole cluster.
+    std::vector<std::string> cordoned = {};
+    BalanceMode balance = BalanceMode::kOff;
 };
 
 class JobLoads {
@@ -31,6 +36,8 @@ public:
         for (const auto& [id, one] : jobs_) {
             if (id == job) continue;
             if (id == kDeployedJob) sum.cordoned = one.cordoned;
+            if (id == kDeployedJob) sum.balance = one.balance;
+            sum.used.insert(one.used.begin(), one.used.end());
             for (const auto& [machine, share] : one.shares) {
                 sum.shares[machine].load += share.load;
                 sum.shares[machine].partitions += share.partitions;

@@ -7,6 +7,9 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kLogAgainAfter = 10s;
+// The old generation has stopped, so its workers have nothing to save.
+constexpr Nanos kReplacedWorkerGrace = 200ms;
+constexpr char kBarrierKey[] = "barrier";  // of a blob that never exists
 
 }  // namespace
 
@@ -17,8 +20,9 @@ struct PartitionMachine::Parts {
                {options.self, options.roster, options.version, options.protocol, options.marks},
                hooks()),
           env{outer.strand, outer.disk, door, outer.random},
-          agent(env, options.self.name, workers, options.log),
-          router(outer.strand, door, door, options.self.name, agent, workers)
+          processes(workers),
+          agent(std::in_place, env, options.self.name, workers, options.log),
+          router(outer.strand, door, door, options.self.name, *agent, workers)
     {
         control.balance = options.balance;
         control.log = options.log;
@@ -27,6 +31,7 @@ struct PartitionMachine::Parts {
     }
 
     MachineDoor::Heard hooks();
+    void stopOldWorkers();
     void followLeadership();
     void refused(const std::string& text);
     void warn(const std::string& text);
@@ -34,15 +39,20 @@ struct PartitionMachine::Parts {
     Options options;
     MachineDoor door;
     Env env;
-    Agent agent;
+    PartitionWorkers& processes;
+    std::optional<Agent> agent;  // never empty
+    Strand::Task generationEnded;
     ServiceRouter router;
     ControlOptions control;
     JobLoads loads;
+    std::uint64_t lastSeq = 0;
     std::unique_ptr<RosterKeeper> keeper;
     std::unique_ptr<Coordinator> coordinator;
     std::optional<AuditLog> audit;  // while this machine leads without a coordinator
     bool leads = false;
+    bool awaitsBarrier = false;
     bool deposed = false;  // since the coordinator started
+    Term announcedTerm = 0;
     Instant nextWarning;
     Lifetime lifetime;
 };
@@ -51,9 +61,7 @@ MachineDoor::Heard PartitionMachine::Parts::hooks()
 {
     MachineDoor::Heard heard;
     heard.roster = [this](const Roster& roster) {
-        // Until the host restarts, a new worker would take the old table's epoch and log end into
-        // the log of the new generation.
-        if (roster.generation != options.roster.generation) agent.shutDown([] {});
+        if (roster.generation != options.roster.generation) stopOldWorkers();
         if (options.onRoster) options.onRoster(roster);
     };
     heard.beginNode = options.beginNode;
@@ -66,7 +74,7 @@ MachineDoor::Heard PartitionMachine::Parts::hooks()
     };
     heard.machines = [this](std::vector<MachineSnapshot> machines) {
         Slowdowns slowdowns = door.slowdowns();
-        agent.setSlowdown(slowdowns.of(options.self.name));
+        agent->setSlowdown(slowdowns.of(options.self.name));
         if (keeper) {
             keeper->setSlowdowns(std::move(slowdowns));
             keeper->saw(std::move(machines));
@@ -82,6 +90,17 @@ MachineDoor::Heard PartitionMachine::Parts::hooks()
     return heard;
 }
 
+// A worker that started now would take the old table's epoch and log end into the log of the new
+// generation.
+void PartitionMachine::Parts::stopOldWorkers()
+{
+    agent->shutDown(
+        [this] {
+            if (generationEnded) std::exchange(generationEnded, {})();
+        },
+        kReplacedWorkerGrace);
+}
+
 void PartitionMachine::Parts::followLeadership()
 {
     if (std::exchange(deposed, false) || (coordinator && coordinator->hasFailed())) {
@@ -89,10 +108,10 @@ void PartitionMachine::Parts::followLeadership()
         audit.reset();
         door.lead(0);
     }
-    if (coordinator || !keeper || !keeper->isReady()) return;
+    if (coordinator || awaitsBarrier || !keeper || !keeper->isReady()) return;
     // etcd may elect a machine that has not yet learned of its removal.
     if (machineWithKey(keeper->roster(), options.self.key) == nullptr) return;
-    // The host restarts after a switch.
+    // The host has yet to call beginGeneration().
     if (keeper->roster().generation != options.roster.generation) return;
     if (options.mayCoordinate && !options.mayCoordinate(*keeper)) {
         if (!audit) audit.emplace(*control.member);
@@ -100,12 +119,13 @@ void PartitionMachine::Parts::followLeadership()
     }
     audit.reset();
     auto started = Coordinator::start(env, *keeper, control, options.awaitedMachines,
-                                      {&loads, nullptr, options.divert});
+                                      {&loads, &lastSeq, nullptr, options.divert});
     if (!started.ok()) return warn("machine: " + started.error().message);
     coordinator = std::move(*started);
     coordinator->serve(router.services(), options.services);
     const Term term = control.member->term();
     door.lead(term);
+    if (std::exchange(announcedTerm, term) == term) return;
     coordinator->note(
         {EventSeverity::kInfo, EventCode::kLeaderChanged,
          "machine " + options.self.name + " is the leader in term " + std::to_string(term)});
@@ -136,7 +156,35 @@ Status PartitionMachine::start()
 {
     FS_TRY_STATUS(parts_->door.start());
     FS_TRY_STATUS(parts_->router.start());
-    return parts_->agent.start(parts_->options.roster.generation);
+    return parts_->agent->start(parts_->options.roster.generation);
+}
+
+void PartitionMachine::endGeneration(Strand::Task done)
+{
+    parts_->generationEnded = std::move(done);
+    parts_->stopOldWorkers();
+}
+
+Status PartitionMachine::beginGeneration(Roster roster, BalanceMode balance)
+{
+    Parts& parts = *parts_;
+    parts.options.roster = std::move(roster);
+    parts.control.balance = balance;
+    parts.agent.emplace(parts.env, parts.options.self.name, parts.processes, parts.options.log);
+    FS_TRY_STATUS(parts.agent->start(parts.options.roster.generation));
+    if (parts.door.roster().generation != parts.options.roster.generation) parts.stopOldWorkers();
+    if (!parts.coordinator) return {};
+    // The next coordinator reads the log only once that has everything that this one has proposed.
+    parts.coordinator.reset();
+    parts.awaitsBarrier = true;
+    const auto resume = parts.lifetime.guard([&parts] {
+        parts.awaitsBarrier = false;
+        parts.followLeadership();
+    });
+    parts.control.member->propose(
+        BlobWritten{kBarrierKey, {}}, 0,
+        [&strand = parts.env.strand, resume](const auto& /*outcome*/) { strand.post(resume); });
+    return {};
 }
 
 Env& PartitionMachine::env() { return parts_->env; }
@@ -187,11 +235,11 @@ void PartitionMachine::lead(bool leads)
 
 void PartitionMachine::refused(const std::string& text) { parts_->refused(text); }
 
-Agent& PartitionMachine::agent() { return parts_->agent; }
+Agent& PartitionMachine::agent() { return *parts_->agent; }
 
 MachineDoor& PartitionMachine::door() { return parts_->door; }
 
-JobLoads& PartitionMachine::loads() { return parts_->loads; }
+CoordinatorScope PartitionMachine::scope() { return {&parts_->loads, &parts_->lastSeq}; }
 
 ServiceNetwork& PartitionMachine::services() { return parts_->router.services(); }
 

@@ -10,12 +10,12 @@
 #include "engine/cluster/membership/roster_keeper.h"
 #include "engine/cluster/partition/coordinator/agent.h"
 #include "engine/cluster/partition/coordinator/coordinator_service.h"
-#include "engine/cluster/partition/coordinator/job_loads.h"
 #include "engine/common/model/history.h"
 
 namespace foreshard {
 
 class MachineAdmin;
+struct CoordinatorScope;
 
 class PartitionMachine {
 public:
@@ -68,10 +68,17 @@ public:
     // Counts and logs a peer that the network has refused.
     void refused(const std::string& text);
 
+    // Once the deployed job has another generation, the host calls these two in turn. `done` is
+    // called when the old generation has no worker here. The second call replaces the agent at its
+    // address, and any coordinator. The other jobs' workers keep running.
+    void endGeneration(Strand::Task done);
+    Status beginGeneration(Roster roster, BalanceMode balance);
+
     // To stop a machine: agent().drain(), agent().shutDown(), then RosterKeeper::handOver().
     Agent& agent();
     MachineDoor& door();
-    JobLoads& loads();
+    // What the coordinators of all jobs share.
+    CoordinatorScope scope();
     // Of the machine itself.
     ServiceNetwork& services();
     // Takes what the ServiceNetwork of a worker sends.

@@ -22,6 +22,8 @@ public:
     ProducerForwarder& operator=(const ProducerForwarder&) = delete;
 
     Status start(Strand& strand);
+    // Any thread.
+    void setPartitions(std::uint32_t partitions) { partitions_ = partitions; }
 
 private:
     void forward(const std::string& producer, const SharedBytes& chunk) const;
@@ -29,7 +31,7 @@ private:
 
     Network& producers_;
     ServiceNetwork& services_;
-    std::uint32_t partitions_;
+    std::atomic<std::uint32_t> partitions_;
     std::shared_ptr<void> listener_;
 };
 

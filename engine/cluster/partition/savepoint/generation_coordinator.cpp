@@ -56,7 +56,7 @@ void GenerationCoordinator::resume()
 void GenerationCoordinator::finishSwitch()
 {
     const PartitionTable& table = port_.view.table();
-    if (table.generation != port_.keeper.roster().generation) return;  // about to restart
+    if (table.generation != port_.keeper.roster().generation) return;  // about to be replaced
     if (port_.log.state().blobs.contains(kStoppedJobKey)) {
         isWaiting_ = true;
         port_.log.propose(BlobWritten{kStoppedJobKey, {}}, 0,

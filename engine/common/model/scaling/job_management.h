@@ -3,6 +3,7 @@
 // engine/server/deploy/FORMAT.md.
 #include "engine/common/base/names.h"
 #include "engine/common/base/time.h"
+#include "engine/common/model/scaling/partition_snapshot.h"
 
 #include <cstdint>
 #include <string>
@@ -17,11 +18,12 @@ enum class JobAction : std::uint8_t {
     kBackUp = 3,
     kStop = 4,
     kResume = 5,
-    kCancel = 6  // the running task
+    kCancel = 6,        // the running task
+    kRunStatements = 7  // on the catalog; see statement_result.h
 };
 template <>
 inline constexpr std::array kNames<JobAction> = {"deploy", "roll-back", "rescale", "back-up",
-                                                 "stop",   "resume",    "cancel"};
+                                                 "stop",   "resume",    "cancel",  "statements"};
 
 // Starts a task. A dry run is repeated until CommandReply::job has its plan.
 struct ManageJobCommand {
@@ -82,6 +84,7 @@ struct CatalogEntry {
     std::uint64_t lagRecords = 0;
     std::uint64_t lagMs = 0;
     std::string problem = {};
+    std::vector<PartitionSnapshot> partitions = {};  // only in the cluster's status
 
     bool hasJob() const { return generation != 0; }
     bool runs() const { return state == "running" || state == "done" || state == "moving"; }

@@ -2,7 +2,6 @@
 
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/membership/partition_count.h"
-#include "engine/cluster/partition/producers/producer_route.h"
 #include "engine/common/wire/senders.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/server/host/partition_hooks.h"
@@ -32,49 +31,6 @@ private:
     std::shared_ptr<void> listener_;
 };
 
-class ProducerRelay {
-public:
-    ProducerRelay(const MachineOptions& machine, std::uint32_t partitions, ZmqNetwork& wires,
-                  ServiceNetwork& services)
-        : machine_(machine), wires_(wires), forwarder_(wires, services, partitions)
-    {
-    }
-
-    Status start(const std::string& ofSource)
-    {
-        FS_TRY_STATUS(forwarder_.start(strand_));
-        if (!machine_.producers.empty()) return listen(machine_.producers);
-        Status listens = listen(ofSource);
-        if (listens.ok() || listens.error().code != Errc::kBusy) return listens;
-        // Another machine of this host may have the endpoint.
-        machine_.log(LogLevel::kWarning, "machine: the producers' endpoint " + ofSource
-                                             + " is in use: this machine takes it once it is "
-                                               "free; `serve --producers` sets another one");
-        listenLater(ofSource);
-        return {};
-    }
-
-private:
-    Status listen(const std::string& endpoint)
-    {
-        return wires_.listen(endpoint, kRelayDoor, producerBounds());
-    }
-
-    void listenLater(const std::string& endpoint)
-    {
-        strand_.postAfter(kListenAgain, [this, endpoint] {
-            if (!listen(endpoint).ok()) return listenLater(endpoint);
-            machine_.log(LogLevel::kInfo,
-                         {LogTopic::kMachine, "machine: listening for producers at " + endpoint});
-        });
-    }
-
-    const MachineOptions& machine_;
-    ZmqNetwork& wires_;
-    ProducerForwarder forwarder_;
-    StrandThread strand_{"fs-producers"};
-};
-
 std::optional<std::string> producerEndpointOf(const RunWords& words)
 {
     const Result<std::vector<std::string>> sources = sourceUrisOf(words);
@@ -89,22 +45,57 @@ std::optional<std::string> producerEndpointOf(const RunWords& words)
 
 }  // namespace
 
-Result<std::shared_ptr<void>> openProducerRelay(const MachineOptions& machine,
-                                                const Membership& here, const RunWords& words,
-                                                ZmqNetwork& wires, ServiceNetwork& services)
+Status ProducerRelay::start(const std::string& ofSource)
 {
-    if (!here.self.is(MachineRole::kEdge)) return std::shared_ptr<void>();
+    ofSource_ = ofSource;
+    FS_TRY_STATUS(forwarder_.start(strand_));
+    if (!machine_.producers.empty()) return listen(machine_.producers);
+    Status listens = listen(ofSource);
+    if (listens.ok() || listens.error().code != Errc::kBusy) return listens;
+    // Another machine of this host may have the endpoint.
+    machine_.log(LogLevel::kWarning, "machine: the producers' endpoint " + ofSource
+                                         + " is in use: this machine takes it once it is "
+                                           "free; `serve --producers` sets another one");
+    listenLater(ofSource);
+    return {};
+}
+
+Status ProducerRelay::listen(const std::string& endpoint)
+{
+    return wires_.listen(endpoint, kRelayDoor, producerBounds());
+}
+
+void ProducerRelay::listenLater(const std::string& endpoint)
+{
+    strand_.postAfter(kListenAgain, [this, endpoint] {
+        if (!listen(endpoint).ok()) return listenLater(endpoint);
+        machine_.log(LogLevel::kInfo,
+                     {LogTopic::kMachine, "machine: listening for producers at " + endpoint});
+    });
+}
+
+bool ProducerRelay::serves(const RunWords& words) const
+{
+    return producerEndpointOf(words) == ofSource_;
+}
+
+Result<std::unique_ptr<ProducerRelay>> ProducerRelay::open(const MachineOptions& machine,
+                                                           const Membership& here,
+                                                           const RunWords& words, ZmqNetwork& wires,
+                                                           ServiceNetwork& services)
+{
+    if (!here.self.is(MachineRole::kEdge)) return std::unique_ptr<ProducerRelay>();
     const std::optional<std::string> endpoint = producerEndpointOf(words);
-    if (!endpoint) return std::shared_ptr<void>();
+    if (!endpoint) return std::unique_ptr<ProducerRelay>();
     if (awaitsUpgrade(here.roster)) {
         FS_TRY_STATUS(wires.listen(machine.producers.empty() ? *endpoint : machine.producers,
                                    kProducersDoor, producerBounds()));
-        return std::shared_ptr<void>();
+        return std::unique_ptr<ProducerRelay>();
     }
-    const auto relay =
-        std::make_shared<ProducerRelay>(machine, partitionCountOf(here.roster), wires, services);
+    auto relay =
+        std::make_unique<ProducerRelay>(machine, partitionCountOf(here.roster), wires, services);
     FS_TRY_STATUS(relay->start(*endpoint));
-    return std::shared_ptr<void>(relay);
+    return relay;
 }
 
 std::unique_ptr<WorkerService> makeProducerService(const WorkerPort& port)

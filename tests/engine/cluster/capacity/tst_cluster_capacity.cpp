@@ -153,7 +153,7 @@ private Q_SLOTS:
             cluster.demand.heard(partition, {true, 0.1, 0.1});
         }
         QCOMPARE(cluster.demand.totals().sample.load, 800'000);
-        QCOMPARE(cluster.demand.shareOf(0), 125'000);
+        QCOMPARE(cluster.demand.shareOf(0, cluster.demand.totals().load), 125'000);
     }
 
     void demand_ofALaggingPartition_includesWhatItCannotRead()

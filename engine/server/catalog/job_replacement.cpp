@@ -1,0 +1,56 @@
+#include "engine/server/catalog/job_replacement.h"
+
+#include "engine/common/base/error_reason.h"
+#include "engine/job/change/change_planner.h"
+
+namespace foreshard::catalog {
+namespace {
+
+Result<JobDefinition> definitionLike(const StatementScope& scope, const CatalogObject& replaced,
+                                     CatalogObject object)
+{
+    const auto streams = scope.cluster.streams();
+    object.id = replaced.id;
+    return JobDefinition::of(scope.catalog, object, streams.ok() ? streams->get() : nullptr,
+                             replaced.job.generation);
+}
+
+bool differOnlyInTuning(JobDefinition a, JobDefinition b)
+{
+    for (const std::string& flag : tuningFlags()) {
+        a.flags.erase(flag);
+        b.flags.erase(flag);
+    }
+    return a.sql == b.sql && a.flags == b.flags && a.partitions == b.partitions;
+}
+
+}  // namespace
+
+Status planJobChange(const StatementScope& scope, const CatalogObject* replaced,
+                     CatalogObject& object)
+{
+    ChangeFacts facts{.hasJob = replaced != nullptr};
+    JobDefinition wanted;
+    if (replaced != nullptr) {
+        FS_TRY(const JobDefinition stored, definitionLike(scope, *replaced, *replaced));
+        FS_TRY(wanted, definitionLike(scope, *replaced, object));
+        facts.isSameQuery = differOnlyInTuning(stored, wanted);
+    }
+    facts.examine = [&](const ChangePlan& plan) -> Status {
+        if (plan.method != JobMethod::kSettings) return scope.planJob(scope.catalog, object);
+        if (!facts.isSameQuery)
+            return Error{Errc::kInvalid, "the query differs", ErrorReason::kDifferentJob};
+        object.id = replaced->id;
+        object.shape = replaced->shape;
+        object.job = replaced->job;
+        return scope.cluster.host().retune(wanted, object.job);
+    };
+    FS_TRY(const ChangePlan plan, planChange({}, facts));
+    if (replaced != nullptr)
+        scope.context.notice(scope.catalog.titleOf(object)
+                             + (plan.discards ? " has a new job, which reads its tables again"
+                                              : " keeps its job and its state"));
+    return {};
+}
+
+}  // namespace foreshard::catalog
