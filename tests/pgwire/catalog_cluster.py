@@ -43,6 +43,7 @@ class CatalogTest(OperatorClient, ProgramTest):
     def setUp(self):
         super().setUp()
         self.cluster, self.http_port = self.folder / "foreshard-cluster", reserve_port()
+        self.endpoint = f"ipc://{self.cluster}/m0/ctl.sock"
         self.addCleanup(self.call, "cluster", "down")
         self.start_cluster()
 
@@ -51,6 +52,10 @@ class CatalogTest(OperatorClient, ProgramTest):
                                  f"127.0.0.1:{self.http_port}", *flags).stdout
         _, self.port, _, _, self.password = self.read("foreshard-cluster/pgpass").strip().split(":")
         self.db = self.connect()
+
+    def operate(self, *words):
+        """The output of a `ctl` command that must succeed."""
+        return self.call("ctl", "--connect", self.endpoint, *words).stdout
 
     def restart_cluster(self):
         self.call("cluster", "down")

@@ -8,10 +8,6 @@ from program import PROGRAM
 
 
 class SharedCapacity(CatalogTest):
-    def ctl(self, *words):
-        return self.call("ctl", "--connect", f"ipc://{self.cluster}/m0/ctl.sock", *words,
-                         code=None)
-
     def until(self, condition, *flags):
         def met():
             done = self.ctl(*flags, "status", "--json")
@@ -49,13 +45,11 @@ class SharedCapacity(CatalogTest):
     def test_a_declared_peak_gets_the_jobs_a_machine_which_is_drained_afterwards(self):
         finish = self.start_jobs()
         self.until(lambda status: status["capacity"]["records"])
-        for words in [("autoscale", "auto", "--nodes", "1..2"),
-                      ("expect", "1000x", "--in", "0", "--for", "1d")]:
-            done = self.ctl(*words)
-            self.assertEqual(done.returncode, 0, done.stderr)
+        self.operate("autoscale", "auto", "--nodes", "1..2")
+        self.operate("expect", "1000x", "--in", "0", "--for", "1d")
         self.wait_for(lambda: self.machines_in_use() == {"m0", "autoscale-0"})
         self.until(lambda status: status["capacity"]["lead_measured"])
-        self.assertEqual(self.ctl("autoscale", "--nodes", "1..1").returncode, 0)
+        self.operate("autoscale", "--nodes", "1..1")
         self.until(lambda status: len(status["machines"]) == 1)
         for job in "ab":
             self.until(lambda status: status["recovery_count"] == 0, "--job", job)
