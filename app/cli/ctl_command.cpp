@@ -404,10 +404,11 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     addMachines(*ctl, flags, exitCode);
     addSavepoints(*ctl, flags, exitCode);
     addLoadHistory(*ctl, flags, exitCode);
-    const CtlConnection connection{flags->endpoint, flags->security, flags->json, flags->dryRun};
+    const CtlConnection connection{flags->endpoint, flags->security, flags->json, flags->dryRun,
+                                   flags->job};
     const auto all = [ctl] { return ctl->get_subcommands([](const CLI::App*) { return true; }); };
-    const std::size_t forAnyJob = all().size();
     addCtlJobCommands(*ctl, connection, exitCode);
+    const std::size_t forAnyJob = all().size();
     addCtlOnCallCommands(*ctl, connection, exitCode);
     for (std::size_t i = forAnyJob; i < all().size(); ++i)
         all()[i]->excludes(job);

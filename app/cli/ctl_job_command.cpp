@@ -28,10 +28,15 @@ std::string jobDocument(const nlohmann::ordered_json& json)
     return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
 }
 
-Result<JobSnapshot> askJobStatus(const CtlConnection& ctl)
+Result<JobSnapshot> askJobStatus(const CtlConnection& ctl, bool acceptsCatalogJob = false)
 {
     FS_TRY(const Message answer, ctl.ask({.body = StatusCommand{}}));
     const auto* const status = std::get_if<ClusterSnapshot>(&answer);
+    if (status != nullptr && !status->jobName.empty()) {
+        if (acceptsCatalogJob) return status->job;
+        return Error{Errc::kUnsupported, "job: statements change a job of the catalog"}.withAdvice(
+            "use CREATE OR REPLACE or DROP; SHOW VERSIONS has the statements for a rollback");
+    }
     if (status != nullptr && status->job.phase != JobPhase::kUnmanaged) return status->job;
     return Error{Errc::kUnsupported, "job: this is one process, or a cluster that is not upgraded"}
         .withAdvice("use `foreshard run` or `foreshard cluster settings`");
@@ -61,7 +66,7 @@ Result<CommandReply> askAboutJob(const CtlConnection& ctl, CommandBody body, boo
 
 Result<std::string> listJobVersions(const CtlConnection& ctl)
 {
-    FS_TRY_STATUS(askJobStatus(ctl));
+    FS_TRY_STATUS(askJobStatus(ctl, true));
     FS_TRY(const CommandReply reply, askAboutJob(ctl, JobVersionsCommand{}, false));
     FS_TRY(const JobVersions versions, decodeFields<JobVersions>(reply.job));
     std::string text = versions.empty() ? "the cluster has no job yet\n" : "";

@@ -14,9 +14,11 @@ struct CtlConnection {
     const WireSecurity& security;
     const bool& json;
     const bool& dryRun;
+    const std::string& job;
 
-    Result<Message> ask(const Command& command) const
+    Result<Message> ask(Command command) const
     {
+        command.job = job;
         return askEngine(endpoint, security, command);
     }
 };

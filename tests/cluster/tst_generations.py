@@ -2,6 +2,7 @@
 is computed here."""
 import contextlib
 import csv
+import json
 import os
 import signal
 import sqlite3
@@ -147,6 +148,34 @@ class Reprocessing(GenerationTest):
         self.machines[0].start()
         self.running(lambda status: len(status["partitions"]) == 3)
         self.shops_progress()
+        self.assert_shops_counted()
+
+    def await_listed(self, *jobs):
+        def listed():
+            done = self.machines[0].ctl("--json", "jobs", check=False)
+            return done.returncode == 0 and jobs == tuple(
+                (one["name"], one["state"], one["machines"])
+                for one in json.loads(done.stdout)["jobs"])
+        self.wait_for(listed)
+
+    def test_the_new_job_runs_in_the_cluster_and_ends_with_its_command(self):
+        self.start_job(("edge", "edge", "edge"), partitions=2)
+        never_caught_up = self.job("""
+            CREATE FUNCTION slow(n BIGINT) RETURNS BIGINT LANGUAGE lua AS $$
+                for i = 1, 1000000 do n = (n * 7 + i) % 1009 end return n $$;
+            SELECT sum(slow(total)) FROM t""")
+        command = self.start_change(None, "--config", never_caught_up, "--reprocess")
+        reprocessing = ("foreshard.reprocessing", "running", ["m0", "m0"])
+        self.await_listed(reprocessing)
+        self.machines[0].end()
+        self.machines[0].start()
+        self.await_listed(reprocessing)
+        command.kill()
+        self.await_listed()
+        self.runs_with(2)
+        self.change("--config", self.job(BY_SHOP), "--reprocess")
+        self.assertEqual(len(self.generations_in_broker()), 2)
+        self.await_listed()
         self.assert_shops_counted()
 
     def test_a_reader_of_the_table_sees_the_old_rows_and_then_the_new_ones(self):

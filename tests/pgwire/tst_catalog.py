@@ -29,9 +29,8 @@ class Catalog(CatalogTest):
             CREATE MATERIALIZED VIEW spent AS SELECT customer, sum(total) FROM orders GROUP BY 1;
             INSERT INTO orders VALUES ('ann', 10);
             SELECT * FROM spent ORDER BY 1;"""), "ann|30\nbob|35\n")
-        status = self.call("ctl", "--connect", f"ipc://{self.cluster}/m0/ctl.sock", "--job",
-                           "spent", "--partition", 0, "status", "--json")
-        self.assertIn("FS_table_", json.loads(status.stdout)["source"]["uri"])
+        status = self.operate("--job", "spent", "--partition", 0, "status", "--json")
+        self.assertIn("FS_table_", json.loads(status)["source"]["uri"])
         port = self.port
         self.restart_cluster()
         self.assertEqual(self.port, port)
@@ -81,8 +80,7 @@ class Catalog(CatalogTest):
         self.rows("CREATE TABLE t (a int); CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t")
         self.await_rows("TABLE v", [(0,)])
         self.wait_for(lambda: self.jobs()["v"].state == "running")
-        card = self.call("ctl", "--connect", f"ipc://{self.cluster}/m0/ctl.sock", "--job", "v",
-                         "drill", "kill-worker", 0).stdout
+        card = self.operate("--job", "v", "drill", "kill-worker", 0)
         self.assertIn("partition 0 resumed", card)
 
     def test_objects_keep_their_dependencies_through_renaming(self):
@@ -228,13 +226,13 @@ class Catalog(CatalogTest):
         self.assertEqual(self.rows("TABLE t"), [(7,)])
 
     def job_status(self, job):
-        return json.loads(self.ctl("--job", job, "status", "--json").stdout)
+        return json.loads(self.operate("--job", job, "status", "--json"))
 
     def deploy(self, query, *flags):
         (self.folder / "job.sql").write_text(
             f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');"
             f"CREATE MATERIALIZED VIEW deployed AS {query}")
-        self.ctl("job", "deploy", "job.sql", *flags)
+        self.operate("job", "deploy", "job.sql", *flags)
 
     def test_deployments_leave_the_other_jobs_and_the_connections_running(self):
         self.rows("CREATE TABLE t (n int); INSERT INTO t VALUES (7);"
@@ -248,7 +246,7 @@ class Catalog(CatalogTest):
         self.await_rows(joined, [(3,)])
         self.assertIn("deployed job", self.assert_fails("42P07", "DROP VIEW deployed"))
         self.deploy("SELECT n + 1 AS n FROM i", "--reprocess")
-        self.ctl("job", "rescale", 2)
+        self.operate("job", "rescale", 2)
         self.rows("INSERT INTO t VALUES (8)")
         self.assertIn(4, next(changes))
         self.await_rows(joined, [(4,)])
@@ -278,6 +276,24 @@ class Catalog(CatalogTest):
         self.rows("DROP VIEW reader;" + create.format("", "+ 1"))
         self.assertIn("has a new job", notices[-1])
         self.assertEqual(self.rows("TABLE total"), [(9,)])
+
+    def test_a_job_returns_to_an_earlier_version(self):
+        create = "CREATE OR REPLACE MATERIALIZED VIEW total {} AS SELECT sum(n) {} FROM t"
+        self.rows("CREATE TABLE t (n int); INSERT INTO t VALUES (7)")
+        for options, query in [("", ""), ("", ""), ("WITH (policy = 'fixed:700')", ""),
+                               ("WITH (partitions = 2)", "+ 1")]:
+            self.rows(create.format(options, query))
+        self.assertEqual(self.rows("TABLE total"), [(8,)])
+        self.rows(self.rows("SHOW VERSIONS total")[0][-1])
+        self.restart_cluster()
+        self.assertEqual(self.rows("TABLE total"), [(7,)])
+        versions = json.loads(self.operate("--job", "total", "--json", "job", "versions"))
+        self.assertEqual(
+            [(one["version"], one["change"], one["partitions"]) for one in versions["versions"]],
+            [(1, "created", 1), (2, "other options", 1), (3, "replaced by a new job", 2),
+             (4, "replaced by a new job", 1)])
+        self.assertIn("CREATE OR REPLACE", self.ctl("--job", "total", "job", "rescale", 2).stderr)
+        self.assert_fails("42809", "SHOW VERSIONS t")
 
 
 class Databases(CatalogTest):

@@ -25,7 +25,7 @@ QString kindTextOf(const CatalogEntry& entry)
         {"schema", QObject::tr("Schema")}, {"table", QObject::tr("Table")},
         {"view", QObject::tr("View")},     {"materialized view", QObject::tr("Materialized view")},
         {"sink", QObject::tr("Sink")},     {"function", QObject::tr("Function")},
-        {"secret", QObject::tr("Secret")}};
+        {"secret", QObject::tr("Secret")}, {"reprocessing", QObject::tr("Reprocessing")}};
     return texts.contains(entry.kind) ? texts.at(entry.kind) : engineText(entry.kind);
 }
 

@@ -11,15 +11,18 @@ namespace foreshard {
 inline auto fieldsOf(CatalogJob& v)
 {
     return std::tie(v.generation, v.sinkStream, v.since, v.partitions, v.stages, v.settings,
-                    v.streams, v.backfill);
+                    v.streams, v.backfill, v.host);
 }
 inline auto fieldsOf(CatalogObject& v)
 {
     return std::tie(v.id, v.kind, v.schema, v.name, v.definition, v.options, v.target, v.reads,
-                    v.shape, v.stream, v.job);
+                    v.shape, v.stream, v.job, v.versions);
 }
 inline auto fieldsOf(DroppedStorage& v) { return std::tie(v.stream, v.job); }
-inline auto fieldsOf(JobCatalog& v) { return std::tie(v.version, v.changes, v.objects, v.dropped); }
+inline auto fieldsOf(JobCatalog& v)
+{
+    return std::tie(v.version, v.changes, v.objects, v.dropped, v.reprocessing);
+}
 
 namespace {
 
@@ -48,7 +51,28 @@ Status checkFreeName(const JobCatalog& catalog, const CatalogObject& object,
                    "choose another name, or drop it first"));
 }
 
+// False if no object has an earlier version.
+bool forgetOldestVersions(JobCatalog& catalog)
+{
+    bool hasForgotten = false;
+    for (CatalogObject& object : catalog.objects) {
+        if (object.versions.size() <= 1) continue;
+        object.versions.erase(object.versions.begin());
+        hasForgotten = true;
+    }
+    return hasForgotten;
+}
+
 }  // namespace
+
+std::vector<const CatalogObject*> JobCatalog::listed() const
+{
+    std::vector<const CatalogObject*> all;
+    for (const CatalogObject& object : objects)
+        all.push_back(&object);
+    if (reprocessing.job.generation != 0) all.push_back(&reprocessing);
+    return all;
+}
 
 const CatalogObject* JobCatalog::find(ObjectId id) const
 {
@@ -68,9 +92,11 @@ const CatalogObject* JobCatalog::find(ObjectId schema, const std::string& name,
 
 const CatalogObject* JobCatalog::ownerOfJob(std::uint64_t generation) const
 {
+    if (generation == 0) return nullptr;
+    if (generation == reprocessing.job.generation) return &reprocessing;
     const auto found = std::ranges::find(
         objects, generation, [](const CatalogObject& one) { return one.job.generation; });
-    return generation == 0 || found == objects.end() ? nullptr : &*found;
+    return found == objects.end() ? nullptr : &*found;
 }
 
 std::string JobCatalog::titleOf(const CatalogObject& object) const
@@ -140,6 +166,7 @@ Status JobCatalog::retune(const CatalogObject& changed)
         return droppedMeanwhile();
     object->options = changed.options;
     object->job.settings = changed.job.settings;
+    object->versions = changed.versions;
     return {};
 }
 
@@ -180,7 +207,9 @@ Result<Bytes> draftOfChange(const JobCatalog& base, std::uint64_t change, const 
     for (CatalogObject& object : draft.objects)
         if (object.job.generation != 0 && object.job.since == 0) object.job.since = draft.version;
     const bool hasFewDropped = draft.dropped.size() <= field_codec::kItemsMax;
-    Bytes encoded = encodeCatalog(std::move(draft));
+    Bytes encoded = encodeCatalog(draft);
+    while (encoded.size() > JobCatalog::kBytesMax && forgetOldestVersions(draft))
+        encoded = encodeCatalog(draft);
     if (hasFewDropped && encoded.size() <= JobCatalog::kBytesMax) return encoded;
     return Error{Errc::kBusy, "the catalog would be too large"}.withAdvice(
         "drop some objects, and wait until their storage is deleted");
@@ -203,6 +232,17 @@ Roster rosterOfJob(Roster cluster, const CatalogJob& job)
     cluster.change = {};
     cluster.localAck = cluster.runMigrated = cluster.awaitsJob = false;
     return cluster;
+}
+
+std::vector<Machine> withOnlyNode(std::vector<Machine> machines, const std::string& host)
+{
+    for (Machine& machine : machines) {
+        if (machine.name == host)
+            machine.roles |= bitOf(MachineRole::kNode);
+        else
+            machine.roles &= bitOf(MachineRole::kControl);
+    }
+    return machines;
 }
 
 }  // namespace foreshard

@@ -3,6 +3,7 @@
 // them. A plain value; see FORMAT.md. Pure.
 #include "engine/common/base/result.h"
 #include "engine/common/model/cluster.h"
+#include "engine/common/model/scaling/job_reports.h"
 
 #include <functional>
 #include <memory>
@@ -11,6 +12,10 @@ namespace foreshard {
 
 // Machines of earlier releases would ignore the catalog.
 inline constexpr std::uint32_t kFirstFormatWithCatalog = 5;
+
+// The job that computes the deployed job's next generation, and its folder on its machine.
+inline constexpr char kReprocessingJob[] = "foreshard.reprocessing";
+inline constexpr char kNextGenerationFolder[] = "next";
 
 using ObjectId = std::int64_t;  // also the oid that PostgreSQL clients see
 inline constexpr ObjectId kPublicSchemaId = 2200;
@@ -44,6 +49,7 @@ struct CatalogJob {
     Bytes settings = {};                       // as in Roster
     std::vector<std::uint64_t> streams = {};   // of each source table; 0: the table has a connector
     std::vector<std::uint64_t> backfill = {};  // the records that each had when the job began
+    std::string host = {};  // of the reprocessing job: its only machine, which has its settings
 };
 
 struct CatalogObject {
@@ -60,7 +66,13 @@ struct CatalogObject {
     Bytes shape = {};          // see encodeView()
     std::uint64_t stream = 0;  // that has the rows of a table without a connector
     CatalogJob job = {};
+    JobVersions versions = {};  // of an object with a job; each has its CREATE statement
 };
+
+inline const char* kindText(const CatalogObject& object)
+{
+    return object.job.host.empty() ? nameOf(object.kind) : "reprocessing";
+}
 
 // What a dropped object has left in the broker and the repository.
 struct DroppedStorage {
@@ -70,14 +82,18 @@ struct DroppedStorage {
 
 struct JobCatalog {
     static constexpr std::size_t kBytesMax = 2U << 20U;
-    static constexpr std::size_t kJobsMax = 100;  // each takes up to 6 blobs of the control log
+    static constexpr std::size_t kVersionsMax = 20;  // of an object
+    static constexpr std::size_t kJobsMax = 100;     // each takes up to 6 blobs of the control log
 
     std::uint64_t version = 0;
     // The ids of the newest changes, by which a client learns whether its change was committed.
     std::vector<std::uint64_t> changes = {};
     std::vector<CatalogObject> objects = {};  // each after those that it reads; without public
     std::vector<DroppedStorage> dropped = {};
+    CatalogObject reprocessing = {};  // has a job while the deployed job is reprocessed
 
+    // The objects, and `reprocessing` if that has a job.
+    std::vector<const CatalogObject*> listed() const;
     // Null if there is none.
     const CatalogObject* find(ObjectId id) const;
     // In the nameGroupOf() the kind. Schemas have the schema 0.
@@ -91,7 +107,7 @@ struct JobCatalog {
     // After an error, these four leave the catalog unchanged.
     Status add(CatalogObject object);
     Status rename(ObjectId id, const std::string& name);
-    // Takes the options and settings for the job that the object already has.
+    // Takes the options, settings and versions for the job that the object already has.
     Status retune(const CatalogObject& changed);
     Status drop(ObjectId id, bool cascades);
     // "table \"orders\""
@@ -111,5 +127,7 @@ Result<JobCatalog> decodeCatalog(BytesView bytes);
 
 // The cluster's membership list, with the job in place of the deployed one.
 Roster rosterOfJob(Roster cluster, const CatalogJob& job);
+// Makes `host` the only machine that may own a partition.
+std::vector<Machine> withOnlyNode(std::vector<Machine> machines, const std::string& host);
 
 }  // namespace foreshard

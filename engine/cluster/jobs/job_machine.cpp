@@ -113,10 +113,11 @@ private:
     Lifetime lifetime_;
 };
 
-JobMachine::JobMachine(PartitionMachine& machine, const std::string& self, Roster roster,
+JobMachine::JobMachine(PartitionMachine& machine, const std::string& self, const CatalogJob& job,
                        PartitionWorkers& workers, LogSink log)
     : machine_(machine),
-      roster_(std::move(roster)),
+      roster_(rosterOfJob(machine.door().roster(), job)),
+      host_(job.host),
       traffic_(std::make_unique<Traffic>(machine, roster_.generation)),
       env_{machine.env().strand, machine.env().disk, *traffic_, machine.env().random},
       agent_(env_, self, workers, log),
@@ -153,7 +154,7 @@ void JobMachine::lead(const CoordinatorPort& leader,
                       const MakeCoordinatorService& more)
 {
     const Roster& cluster = leader.keeper.roster();
-    roster_.machines = cluster.machines;
+    roster_.machines = isPinned() ? withOnlyNode(cluster.machines, host_) : cluster.machines;
     roster_.dataFormat = cluster.dataFormat;
     if ((coordinator_ && !coordinator_->hasFailed()) || !leader.keeper.isReady()) return;
     resign();
@@ -162,6 +163,7 @@ void JobMachine::lead(const CoordinatorPort& leader,
     control_.machines = [&keeper = leader.keeper] { return keeper.machines(); };
     CoordinatorScope scope = machine_.scope();
     scope.roster = &roster_;
+    if (isPinned()) scope.loads = &ownLoads_;
     auto started = Coordinator::start(env_, leader.keeper, control_, 0, std::move(scope));
     if (!started.ok()) return control_.log(LogLevel::kWarning, started.error().message);
     coordinator_ = std::move(*started);
@@ -171,7 +173,7 @@ void JobMachine::lead(const CoordinatorPort& leader,
     };
     std::vector<MakeCoordinatorService> services = {makeOverviewService, makeShortEventService,
                                                     makeCompletion};
-    if (more) services.push_back(more);
+    if (more && !isPinned()) services.push_back(more);
     coordinator_->serve(router_.services(), services);
 }
 

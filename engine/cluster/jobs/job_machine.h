@@ -3,6 +3,7 @@
 // while the machine leads, a coordinator. These are the deployed job's classes, with their own
 // addresses and their own keys in the control log. Lives on the machine's strand.
 #include "engine/cluster/jobs/catalog_messages.h"
+#include "engine/cluster/jobs/job_catalog.h"
 #include "engine/cluster/partition/coordinator/coordinator.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/cluster/partition/coordinator/service_router.h"
@@ -14,8 +15,8 @@ inline constexpr BytesView kJobBlobPrefix = "jobs/";
 
 class JobMachine {
 public:
-    // `roster` is from rosterOfJob(). `machine` and `workers` outlive this object.
-    JobMachine(PartitionMachine& machine, const std::string& self, Roster roster,
+    // `machine` and `workers` outlive this object.
+    JobMachine(PartitionMachine& machine, const std::string& self, const CatalogJob& job,
                PartitionWorkers& workers, LogSink log);
     ~JobMachine();
     JobMachine(const JobMachine&) = delete;
@@ -30,6 +31,8 @@ public:
               const MakeCoordinatorService& more);
     void resign();
 
+    // The reprocessing job, which neither follows a drain or cordon nor counts as load.
+    bool isPinned() const { return !host_.empty(); }
     Agent& agent() { return agent_; }
     ServiceRouter& router() { return router_; }
     // Null unless this machine leads.
@@ -43,6 +46,8 @@ private:
 
     PartitionMachine& machine_;
     Roster roster_;
+    std::string host_;   // see CatalogJob
+    JobLoads ownLoads_;  // of a pinned job
     std::unique_ptr<Traffic> traffic_;
     Env env_;
     Agent agent_;

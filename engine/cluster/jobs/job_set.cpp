@@ -1,7 +1,10 @@
 #include "engine/cluster/jobs/job_set.h"
 
 #include "engine/cluster/jobs/catalog_keeper.h"
+#include "engine/cluster/membership/roster_core.h"
+#include "engine/common/model/peer_key.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/control/view/command_reply.h"
 
 #include <algorithm>
 
@@ -85,6 +88,7 @@ public:
     {
         coordinate();
         removeDroppedBlobs();
+        if (keeper_ && reprocessed() != 0 && !isPrepared(reprocessed())) offerReprocessing({});
         if (port_.view.now() >= listAt_) list();
     }
 
@@ -108,20 +112,72 @@ public:
         }
     }
 
+    // For the client of a change of generation, which repeats its command until it is accepted.
+    Status manageReprocessing(const std::string& client, const Command& command)
+    {
+        const auto& asked = std::get<ManageJobCommand>(command.body);
+        if (command.dryRun || !isPrepared(asked.task))
+            return Error{Errc::kStale, "the leader has abandoned the change: repeat the command"};
+        const Roster& roster = port_.keeper.roster();
+        CatalogJob wanted;
+        if (asked.action == JobAction::kDeploy && machineNamed(roster, asked.sql) != nullptr)
+            wanted = {.generation = asked.task,
+                      .since = keeper_->version() + 1,
+                      .partitions = roster.change.partitions,
+                      .host = asked.sql};
+        if (reprocessed() != wanted.generation) {
+            offerReprocessing(wanted);
+            return Error{Errc::kBusy, "the leader has not stored the reprocessing job yet"};
+        }
+        port_.clients.send(client, accepted({}, command, {}));
+        return {};
+    }
+
+    void sendVersions(const std::string& client, const Command& command, JobVersions versions)
+    {
+        // A definition may name servers and users.
+        if (const auto key = provenKey(client); key && key->role != PeerRole::kOperator)
+            for (JobVersion& version : versions)
+                version.sql.clear();
+        CommandReply reply = accepted({}, command, {});
+        reply.job = encodeFields(std::move(versions));
+        port_.clients.send(client, reply);
+    }
+
+    bool hasCatalog() const { return keeper_ != nullptr; }
+
 private:
+    std::uint64_t reprocessed() const { return set_.catalog_->reprocessing.job.generation; }
+
+    bool isPrepared(std::uint64_t generation) const
+    {
+        const GenerationChange& change = port_.keeper.roster().change;
+        return change.step == GenerationStep::kPreparing && change.generation == generation;
+    }
+
+    void offerReprocessing(const CatalogJob& job)
+    {
+        const auto edit = [&job](JobCatalog& catalog) {
+            catalog.reprocessing = {.name = kReprocessingJob, .job = job};
+            return Status{};
+        };
+        Result<Bytes> draft = draftOfChange(*set_.catalog_, port_.env.random.next(), edit);
+        if (draft.ok()) keeper_->offer(std::move(*draft), [this] { announce({}); });
+    }
+
     void list()
     {
         listAt_ = port_.view.now() + kListJobsEvery;
         if (!keeper_) return;
         const JobCatalog& catalog = *set_.catalog_;
         entries_.clear();
-        for (const CatalogObject& object : catalog.objects) {
+        for (const CatalogObject* const object : catalog.listed()) {
             CatalogEntry& entry =
-                entries_.emplace_back(CatalogEntry{catalog.fullName(object), nameOf(object.kind)});
-            for (const ObjectId id : object.reads)
+                entries_.emplace_back(CatalogEntry{catalog.fullName(*object), kindText(*object)});
+            for (const ObjectId id : object->reads)
                 if (const CatalogObject* const read = catalog.find(id))
                     entry.reads.push_back(catalog.fullName(*read));
-            entry.generation = object.job.generation;
+            entry.generation = object->job.generation;
             if (entry.hasJob()) entry.state = nameOf(PartitionState::kStarting);
             if (const auto job = set_.jobs_.find(entry.generation); job != set_.jobs_.end())
                 job->second->describe(entry);
@@ -205,9 +261,8 @@ void JobSet::start(PartitionMachine& machine)
 
 JobMachine& JobSet::add(const CatalogJob& job, PartitionWorkers& workers, LogSink log)
 {
-    auto& added = jobs_[job.generation] = std::make_unique<JobMachine>(
-        *machine_, options_.self, rosterOfJob(machine_->door().roster(), job), workers,
-        std::move(log));
+    auto& added = jobs_[job.generation] =
+        std::make_unique<JobMachine>(*machine_, options_.self, job, workers, std::move(log));
     machine_->env().strand.post(lifetime_.guard([this] {
         if (leader_ != nullptr) leader_->coordinate();
     }));
@@ -273,13 +328,23 @@ Result<bool> JobSet::divert(const std::string& client, const Command& command)
             && !std::holds_alternative<CordonCommand>(body))
             return false;
         for (const auto& [generation, job] : jobs_)
-            if (job->coordinator() != nullptr) job->coordinator()->repeat(command);
+            if (job->coordinator() != nullptr && !job->isPinned())
+                job->coordinator()->repeat(command);
         return false;
     }
-    if (!catalog_) return Error{Errc::kBusy, "the leader is still starting: try again in a moment"};
-    for (const CatalogObject& object : catalog_->objects) {
-        if (object.job.generation == 0 || catalog_->fullName(object) != command.job) continue;
-        const auto job = jobs_.find(object.job.generation);
+    if (leader_ == nullptr || !leader_->hasCatalog())
+        return Error{Errc::kBusy, "the leader is still starting: try again in a moment"};
+    if (command.job == kReprocessingJob && std::holds_alternative<ManageJobCommand>(body)) {
+        FS_TRY_STATUS(leader_->manageReprocessing(client, command));
+        return true;
+    }
+    for (const CatalogObject* const object : catalog_->listed()) {
+        if (object->job.generation == 0 || catalog_->fullName(*object) != command.job) continue;
+        if (std::holds_alternative<JobVersionsCommand>(body)) {
+            leader_->sendVersions(client, command, object->versions);
+            return true;
+        }
+        const auto job = jobs_.find(object->job.generation);
         if (job == jobs_.end() || job->second->coordinator() == nullptr)
             return Error{Errc::kBusy, "the job is still starting: try again in a moment"};
         FS_TRY_STATUS(job->second->coordinator()->dispatch(client, command));
@@ -293,7 +358,8 @@ bool JobSet::drain(const Machine& machine)
 {
     bool areDrained = true;
     for (const auto& [generation, job] : jobs_)
-        if (job->coordinator() != nullptr && !job->coordinator()->drain(machine))
+        if (job->coordinator() != nullptr && !job->isPinned()
+            && !job->coordinator()->drain(machine))
             areDrained = false;
     return areDrained;
 }

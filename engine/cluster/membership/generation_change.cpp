@@ -108,7 +108,7 @@ Status changeGeneration(Roster& roster, const GenerationAsked& asked)
             if (isSame && !isPrepared) now = {};
             break;
         case GenerationStep::kBuilding:
-            return Error{Errc::kInvalid, "a running cluster cannot become a temporary one"};
+            return Error{Errc::kInvalid, "only the reprocessing job has the step building"};
     }
     return {};
 }

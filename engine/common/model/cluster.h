@@ -62,7 +62,7 @@ enum class GenerationStep : std::uint8_t {
     kPreparing = 1,  // a client writes the next generation, and may have stopped the sources
     kAbandoned = 2,  // the sources are being resumed
     kSwitched = 3,   // the new partitions are starting
-    kBuilding = 4    // of a temporary cluster, which reprocesses for another and writes no sink
+    kBuilding = 4    // only in the roster of the reprocessing job, which writes no sink
 };
 template <>
 inline constexpr std::array kNames<GenerationStep> = {"none", "preparing", "abandoned", "switched",

@@ -2,6 +2,9 @@
 
 #include "engine/common/base/error_reason.h"
 #include "engine/job/change/change_planner.h"
+#include "engine/server/catalog/definitions.h"
+
+#include <cstring>
 
 namespace foreshard::catalog {
 namespace {
@@ -22,6 +25,25 @@ bool differOnlyInTuning(JobDefinition a, JobDefinition b)
         b.flags.erase(flag);
     }
     return a.sql == b.sql && a.flags == b.flags && a.partitions == b.partitions;
+}
+
+void addVersion(const StatementScope& scope, const CatalogObject* replaced, const ChangePlan& plan,
+                CatalogObject& object)
+{
+    JobVersions& versions = object.versions =
+        replaced != nullptr ? replaced->versions : JobVersions();
+    std::string statement = "CREATE OR REPLACE";
+    statement += createStatementOf(scope.catalog, object).substr(std::strlen("CREATE"));
+    if (!plan.discards && replaced != nullptr && replaced->options == object.options) return;
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
+    versions.push_back({versions.empty() ? 1 : versions.back().number + 1,
+                        std::chrono::duration_cast<std::chrono::milliseconds>(now).count(),
+                        scope.transaction.actor(),
+                        replaced == nullptr ? "created"
+                        : plan.discards     ? "replaced by a new job"
+                                            : "other options",
+                        object.job.partitions, std::move(statement)});
+    if (versions.size() > JobCatalog::kVersionsMax) versions.erase(versions.begin());
 }
 
 }  // namespace
@@ -46,6 +68,7 @@ Status planJobChange(const StatementScope& scope, const CatalogObject* replaced,
         return scope.cluster.host().retune(wanted, object.job);
     };
     FS_TRY(const ChangePlan plan, planChange({}, facts));
+    addVersion(scope, replaced, plan, object);
     if (replaced != nullptr)
         scope.context.notice(scope.catalog.titleOf(object)
                              + (plan.discards ? " has a new job, which reads its tables again"

@@ -1,4 +1,5 @@
 #include "engine/common/env/real/system_random.h"
+#include "engine/common/model/event_time.h"
 #include "engine/server/catalog/statements.h"
 #include "engine/server/pgwire/system_tables.h"
 
@@ -74,7 +75,8 @@ Status setTextRows(pg::Cursor& cursor, const std::vector<std::string>& names,
 {
     sql::Fields columns;
     for (const std::string& name : names) {
-        const bool isCount = name == "partitions" || name == "lag_ms" || name.ends_with("records");
+        const bool isCount = name == "partitions" || name == "version" || name == "lag_ms"
+                             || name.ends_with("records");
         columns.push_back({name, {isCount ? sql::TypeKind::kBigint : sql::TypeKind::kText}});
     }
     return cursor.setRows(columns, pg::pagesOfTexts(columns, rows));
@@ -84,13 +86,14 @@ Status showJobs(const StatementScope& scope, pg::Cursor& cursor)
 {
     FS_TRY(const std::vector<CatalogEntry> states, scope.cluster.jobs(scope.context.mayWait));
     pg::TextRows rows;
-    for (const CatalogObject& object : scope.catalog.objects) {
+    for (const CatalogObject* const listed : scope.catalog.listed()) {
+        const CatalogObject& object = *listed;
         if (object.job.generation == 0) continue;
         const auto found =
             std::ranges::find(states, object.job.generation, &CatalogEntry::generation);
         const CatalogEntry job =
             found != states.end() ? *found : CatalogEntry{.name = {}, .state = "starting"};
-        rows.push_back({scope.catalog.fullName(object), nameOf(object.kind), job.state,
+        rows.push_back({scope.catalog.fullName(object), kindText(object), job.state,
                         std::to_string(object.job.partitions), sql::planner::listText(job.machines),
                         std::to_string(job.records), std::to_string(job.lagRecords),
                         std::to_string(job.lagMs), job.problem});
@@ -112,6 +115,22 @@ Status showObjects(const JobCatalog& catalog, pg::Cursor& cursor)
             {catalog.fullName(object), nameOf(object.kind), sql::planner::listText(reads)});
     }
     return setTextRows(cursor, {"name", "kind", "depends_on"}, rows);
+}
+
+Status showVersions(StatementReader& in, const StatementScope& scope, pg::Cursor& cursor)
+{
+    const Token& at = in.peek();
+    FS_TRY(const CatalogObject* const object, scope.readObject(in, ObjectKind::kTable));
+    FS_TRY_STATUS(in.expectEnd());
+    if (object->job.generation == 0)
+        return errorAt(at, SqlState::kWrongObjectType,
+                       scope.catalog.titleOf(*object) + " has no job, and so no versions",
+                       "name a materialized view or a sink");
+    pg::TextRows rows;
+    for (const JobVersion& one : object->versions)
+        rows.push_back({std::to_string(one.number), isoMoment(one.createdMs), one.actor,
+                        one.summary, one.sql});
+    return setTextRows(cursor, {"version", "time", "actor", "change", "statement"}, rows);
 }
 
 }  // namespace
@@ -195,6 +214,7 @@ Result<std::string> runTruncate(StatementReader& in, const StatementScope& scope
 
 Status runShow(StatementReader& in, const StatementScope& scope, pg::Cursor& rows)
 {
+    if (in.accept({"versions"})) return showVersions(in, scope, rows);
     const bool showsJobs = in.accept({"jobs"});
     if (showsJobs || in.accept({"objects"})) {
         FS_TRY_STATUS(in.expectEnd());

@@ -29,6 +29,7 @@ public:
     // PushedTable::total() after the connection's last committed write.
     std::uint64_t writtenTotal(std::uint64_t stream) const;
 
+    const std::string& actor() const { return actor_; }
     std::size_t mark() const { return steps_.size(); }
     void rollBack(std::size_t mark);
     // Call rollBack(0) afterwards. kStale: nothing has changed.

@@ -1,5 +1,6 @@
 #include "engine/server/generation/generation_switch.h"
 
+#include "engine/cluster/jobs/job_catalog.h"
 #include "engine/cluster/membership/generation_change.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
@@ -9,6 +10,7 @@
 #include "engine/job/migration/migration.h"
 #include "engine/server/generation/generation_note.h"
 #include "engine/server/generation/left_slots.h"
+#include "engine/server/generation/reprocessing_job.h"
 #include "engine/server/local_cluster/readiness.h"
 #include "engine/server/machine/cluster_client.h"
 #include "engine/server/partition/predecessor.h"
@@ -118,6 +120,7 @@ private:
     // The leader has accepted this change, so any other change of this generation was abandoned.
     Status replaceNote() const
     {
+        FS_TRY(const std::shared_ptr<void> lock, lockNextFolder(folder_));
         const std::optional<GenerationNote> earlier = GenerationNote::read(cluster_.folder);
         if (earlier && earlier->previous == note_.previous) deleteAbandoned(*earlier);
         FS_TRY_STATUS(removeTree(folder_));
@@ -133,7 +136,7 @@ private:
 
     void deleteAbandoned(const GenerationNote& note) const
     {
-        dropLeftSlots(next_, slotsOfAbandoned({folder_}, note.generation));
+        dropLeftSlots(next_, slotsOfAbandoned({folder_, cluster_.folder.path}, note.generation));
         const Status deleted = note.deleteGeneration(old_);
         if (deleted.ok()) return;
         cluster_.say(deleted.error().message);
@@ -180,6 +183,9 @@ private:
         }
         if (roster->generation == next_.roster.generation) return {};
         cluster_.say("the cluster keeps its job and its partitions");
+        // The next command deletes what a worker may still be writing.
+        const Result<std::shared_ptr<void>> lock = lockNextFolder(folder_);
+        if (!lock.ok()) return cause;
         // Otherwise the cluster may have used the generation, and replaced it since.
         if (roster->generation == old_.generation) deleteAbandoned(note_);
         removeFolder();
@@ -242,7 +248,7 @@ Status switchToGeneration(const NextGeneration& next,
     FS_TRY(const std::shared_ptr<void> lock,
            disk.lock(data.at("next.lock")).during("another `cluster settings` is running"));
     FS_TRY(GenerationNote note, GenerationNote::of(next));
-    return GenerationSwitch(next, std::move(note), data.at("next")).run(prepare);
+    return GenerationSwitch(next, std::move(note), data.at(kNextGenerationFolder)).run(prepare);
 }
 
 }  // namespace foreshard

@@ -71,7 +71,9 @@ void noteLeftSlots(NextGeneration& next, ChangePlan& plan)
 
 std::vector<LeftSlot> slotsOfAbandoned(const MachineFolder& folder, std::uint64_t generation)
 {
-    const Result<Membership> built = folder.read();
+    Result<Membership> built = folder.read();
+    // Release 0.4.0 gave the folder its own keys.
+    if (!built.ok()) built = MachineFolder{folder.path}.read();
     if (!built.ok() || built->roster.cluster != generation) return {};
     const auto slots = slotsAt(
         LoggedPosition::ofDirectory(partitionFolder(folder.path, kDatabasePartition)), nullptr);

@@ -7,7 +7,7 @@ namespace foreshard {
 // Fills `next.leftSlots`, and names them in the plan.
 void noteLeftSlots(NextGeneration& next, ChangePlan& plan);
 
-// Those of the TemporaryCluster in `folder`, if that has built this generation.
+// Those of the ReprocessingJob in `folder`, if that has built this generation.
 std::vector<LeftSlot> slotsOfAbandoned(const MachineFolder& folder, std::uint64_t generation);
 
 // Says what became of each. REQUIRES: no job will read them again.

@@ -1,3 +1,4 @@
+#include "engine/cluster/jobs/job_catalog.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/repository/open_repository.h"
@@ -7,8 +8,8 @@
 #include "engine/job/directory/sink_check.h"
 #include "engine/job/directory/unused_directory.h"
 #include "engine/job/migration/migration.h"
+#include "engine/server/generation/reprocessing_job.h"
 #include "engine/server/generation/sink_history.h"
-#include "engine/server/generation/temporary_cluster.h"
 #include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/checkpoint_upload.h"
 #include "engine/server/machine/cluster_client.h"
@@ -26,7 +27,7 @@ namespace {
 
 // Some tables can be filled from the state, but other sinks need every record in the partition
 // logs.
-Status checkOutputsAreRetained(const NextGeneration& next, const TemporaryCluster& built,
+Status checkOutputsAreRetained(const NextGeneration& next, const ReprocessingJob& built,
                                const StreamSchema& schema, const std::vector<SinkUri>& sinks)
 {
     const auto needOf = [&schema](const SinkUri& one) { return historyForSink(schema, one); };
@@ -73,7 +74,7 @@ Result<std::uint64_t> writerOfTable(const NextGeneration& next, const SinkSettin
 
 // Writes the outputs of all partitions in one transaction, which is committed after the switch.
 // Unless `mayCommit`, the transaction is only a check, and the new workers fill the table.
-Status rewriteTable(const GenerationWork& preparation, const TemporaryCluster& built,
+Status rewriteTable(const GenerationWork& preparation, const ReprocessingJob& built,
                     const SinkUri& sink, bool mayCommit)
 {
     const NextGeneration& next = preparation.next;
@@ -108,7 +109,7 @@ Status rewriteTable(const GenerationWork& preparation, const TemporaryCluster& b
     return {};
 }
 
-Status rewriteTables(const GenerationWork& preparation, const TemporaryCluster& built,
+Status rewriteTables(const GenerationWork& preparation, const ReprocessingJob& built,
                      const std::vector<SinkUri>& sinks)
 {
     for (auto sink = sinks.begin(); sink != sinks.end(); ++sink) {
@@ -177,7 +178,7 @@ Status buildFromSources(const GenerationWork& preparation)
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
     const std::vector<SinkUri> sinks = sinkSettingsOf(job).sinks;
     next.cluster.say("the new job is reading the retained input, and the old one keeps running");
-    FS_TRY(TemporaryCluster built, TemporaryCluster::start(preparation));
+    FS_TRY(ReprocessingJob built, ReprocessingJob::start(preparation));
     FS_TRY(const ClusterSnapshot caughtUp, built.catchUp(std::nullopt));
     FS_TRY_STATUS(checkFilesHaveNotShrunk(next, job.edge.schema));
     FS_TRY_STATUS(next.checkRejects(caughtUp.source));
@@ -201,6 +202,9 @@ Status buildFromSources(const GenerationWork& preparation)
 Status reprocess(const NextGeneration& next,
                  const std::function<Status(const GenerationWork&)>& seed)
 {
+    if (next.cluster.here.roster.dataFormat < kFirstFormatWithCatalog)
+        return Error{Errc::kUnsupported, "reprocess: the cluster still writes an older data format"}
+            .withAdvice("upgrade every machine first");
     const auto prepare = [&seed](const GenerationWork& preparation) -> Status {
         if (seed) FS_TRY_STATUS(seed(preparation));
         return buildFromSources(preparation);

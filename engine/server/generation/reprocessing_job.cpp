@@ -1,13 +1,12 @@
-#include "engine/server/generation/temporary_cluster.h"
+#include "engine/server/generation/reprocessing_job.h"
 
-#include "engine/cluster/membership/roster_core.h"
-#include "engine/common/model/endpoint.h"
+#include "engine/cluster/jobs/job_catalog.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/server/host/program_paths.h"
 #include "engine/server/local_cluster/readiness.h"
-#include "engine/server/local_cluster/reserved_port.h"
+#include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/cluster_client.h"
 
+#include <filesystem>
 #include <thread>
 
 namespace foreshard {
@@ -16,10 +15,10 @@ namespace {
 // Longer than the interval of the workers' summaries.
 constexpr Nanos kLookAtCatchUpEvery = 700ms;
 constexpr Nanos kSayCatchUpEvery = 10s;
-constexpr Nanos kTemporaryStopMax = 20s;
+constexpr Nanos kLeaderSilenceMin = 30s;  // covers an election
 constexpr std::int64_t kCaughtUpLagMs = 2'000;
 // The agent's growing pauses spread so many restarts over 6 s.
-constexpr std::uint32_t kTemporaryRestartsMax = 6;
+constexpr std::uint32_t kReprocessingRestartsMax = 6;
 
 // Whether all input that was known `before` has been read.
 bool hasReadAllOf(const ClusterSnapshot& before, const ClusterSnapshot& now)
@@ -47,43 +46,48 @@ std::string catchUpProgress(const SourceSnapshot& source)
 
 }  // namespace
 
-Result<TemporaryCluster> TemporaryCluster::start(const GenerationWork& preparation)
+Result<ReprocessingJob> ReprocessingJob::start(const GenerationWork& preparation)
 {
-    TemporaryCluster made(preparation);
+    ReprocessingJob made(preparation);
     const Roster& next = preparation.next.roster;
-    FS_TRY_STATUS(
-        checkEndpoint("--data: the socket for reprocessing", made.folder_.localEndpoint()));
-    Roster blank;
-    blank.cluster = next.generation;
-    blank.settings = next.settings;
-    blank.checkpoints = next.checkpoints;
-    blank.replica = next.replica;
-    blank.partitions = next.partitions;
-    blank.change.step = GenerationStep::kBuilding;
-    FS_TRY(const ReservedPort port, ReservedPort::reserve());
-    Machine machine;
-    machine.name = "reprocessing";
-    machine.address = port.address;
-    FS_TRY(machine.roles, parseRoles("edge,node"));
-    FS_TRY(machine.key, made.folder_.prepare());
-    FS_TRY(made.roster_, founded(std::move(blank), withHostDefaults(std::move(machine))));
-    FS_TRY_STATUS(made.folder_.keep(made.roster_));
-    FS_TRY(made.machine_,
-           ChildProcess::start({commandLineProgram(), "serve", "--data", made.folder_.path,
-                                "--exit-with-stdin", "--drain-timeout", "0"},
-                               {}, DataDirectory(made.folder_.path).at("serve.log")));
-    // The port stays reserved until the machine listens.
-    static_cast<void>(askStatus(made.folder_, preparation.stop.patience));
+    Roster& own = made.roster_;
+    own.cluster = next.generation;
+    own.version = next.version;
+    own.machines = withOnlyNode({preparation.stop.here.self}, preparation.stop.here.self.name);
+    own.nextMember = next.nextMember;
+    own.dataFormat = next.dataFormat;
+    own.settings = next.settings;
+    own.checkpoints = next.checkpoints;
+    own.replica = next.replica;
+    own.partitions = next.partitions;
+    own.change.step = GenerationStep::kBuilding;
+    PosixDisk disk;
+    disk.keepPrivate(made.folder_.home());
+    FS_TRY_STATUS(disk.createDirectories(made.folder_.path));
+    FS_TRY_STATUS(made.folder_.keep(own));
+    FS_TRY_STATUS(made.askLeaderTo(JobAction::kDeploy).during("start the new job"));
+    made.heardAt_ = std::chrono::steady_clock::now();
     return made;
 }
 
-Result<std::optional<ClusterSnapshot>> TemporaryCluster::look()
+Status ReprocessingJob::askLeaderTo(JobAction action) const
+{
+    const ClusterBackup& cluster = preparation_->stop;
+    Command command{.id = 1,
+                    .body = ManageJobCommand{action, storageOf(roster_), cluster.here.self.name}};
+    command.job = kReprocessingJob;
+    return tellLeader(folder_, command, std::max(cluster.patience, kLeaderSilenceMin));
+}
+
+Result<std::optional<ClusterSnapshot>> ReprocessingJob::look()
 {
     if (preparation_->isAbandoned)
         return Error{Errc::kStale, "the leader has abandoned the change: repeat the command"};
-    if (machine_->wait(Nanos{0}))
-        return Error{Errc::kIo, "the process that runs the new job " + machine_->exitText()};
-    Result<ClusterSnapshot> status = askStatus(folder_, 2s);
+    Result<ClusterSnapshot> status = askStatus(folder_, 2s, kReprocessingJob);
+    const auto now = std::chrono::steady_clock::now();
+    if (status.ok()) heardAt_ = now;
+    if (!status.ok() && now - heardAt_ > std::max(preparation_->stop.patience, kLeaderSilenceMin))
+        return status.error().during("follow the new job");
     if (!status.ok() || status->partitions.empty()) return std::optional<ClusterSnapshot>();
     for (const PartitionSnapshot& row : status->partitions)
         if (row.state == PartitionState::kFailing && !row.problem.empty())
@@ -94,7 +98,7 @@ Result<std::optional<ClusterSnapshot>> TemporaryCluster::look()
 }
 
 // A worker retries by itself, and its machine restarts one that has exited.
-Status TemporaryCluster::noteFailure(const PartitionSnapshot& row)
+Status ReprocessingJob::noteFailure(const PartitionSnapshot& row)
 {
     const ClusterBackup& cluster = preparation_->next.cluster;
     const auto now = std::chrono::steady_clock::now();
@@ -102,11 +106,12 @@ Status TemporaryCluster::noteFailure(const PartitionSnapshot& row)
         failingSince_ = now;
         cluster.say("the new job is retrying: " + problem_);
     }
-    if (row.restarts < kTemporaryRestartsMax && now - failingSince_ <= cluster.patience) return {};
+    if (row.restarts < kReprocessingRestartsMax && now - failingSince_ <= cluster.patience)
+        return {};
     return Error{Errc::kInvalid, "the new job fails: " + problem_};
 }
 
-Result<ClusterSnapshot> TemporaryCluster::catchUp(std::optional<Nanos> patience)
+Result<ClusterSnapshot> ReprocessingJob::catchUp(std::optional<Nanos> patience)
 {
     const auto began = std::chrono::steady_clock::now();
     auto saidAt = began;
@@ -127,11 +132,23 @@ Result<ClusterSnapshot> TemporaryCluster::catchUp(std::optional<Nanos> patience)
     }
 }
 
-Status TemporaryCluster::stop()
+Status ReprocessingJob::stop()
 {
-    machine_->terminate();
-    if (machine_->wait(kTemporaryStopMax)) return {};
-    return Error{Errc::kTimeout, "the process that runs the new job does not stop: try again"};
+    FS_TRY_STATUS(askLeaderTo(JobAction::kStop).during("stop the new job"));
+    FS_TRY(lock_, lockNextFolder(folder_.path));
+    return {};
+}
+
+Result<std::shared_ptr<void>> lockNextFolder(const std::string& folder)
+{
+    std::shared_ptr<void> lock;
+    if (std::error_code unknown; !std::filesystem::exists(folder, unknown)) return lock;
+    const Status locked = repeatWhile({Errc::kBusy}, [&]() -> Status {
+        FS_TRY(lock, PosixDisk().lock(DataDirectory(folder).lock()));
+        return {};
+    });
+    FS_TRY_STATUS(locked.during("wait for the workers of the new job to stop"));
+    return lock;
 }
 
 }  // namespace foreshard

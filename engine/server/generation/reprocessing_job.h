@@ -1,15 +1,14 @@
 #pragma once
-// TemporaryCluster runs the next generation without its sinks, as a cluster of one machine on
-// loopback. That machine is a child, and ends with this object or this process. Calls block.
+// ReprocessingJob runs the next generation without its sinks, as one of the cluster's jobs on
+// this machine. The leader ends that job with the change. Calls block.
 #include "engine/server/generation/generation_switch.h"
-#include "engine/server/provision/child_process.h"
 
 namespace foreshard {
 
-class TemporaryCluster {
+class ReprocessingJob {
 public:
     // Borrows `preparation`.
-    static Result<TemporaryCluster> start(const GenerationWork& preparation);
+    static Result<ReprocessingJob> start(const GenerationWork& preparation);
 
     const MachineFolder& folder() const { return folder_; }
     const Roster& roster() const { return roster_; }
@@ -21,20 +20,26 @@ public:
     Status stop();
 
 private:
-    explicit TemporaryCluster(const GenerationWork& preparation)
-        : preparation_(&preparation), folder_{preparation.stop.to}
+    explicit ReprocessingJob(const GenerationWork& preparation)
+        : preparation_(&preparation), folder_{preparation.stop.to, preparation.stop.folder.path}
     {
     }
-    // Nothing while the machine or a partition starts or fails.
+    Status askLeaderTo(JobAction action) const;
+    // Nothing while the job or a partition starts or fails.
     Result<std::optional<ClusterSnapshot>> look();
     Status noteFailure(const PartitionSnapshot& row);
 
     const GenerationWork* preparation_;
     MachineFolder folder_;
     Roster roster_;
-    std::unique_ptr<ChildProcess> machine_;
-    std::string problem_;  // empty once all partitions run again
+    std::shared_ptr<void> lock_;  // after stop()
+    std::string problem_;         // empty once all partitions run again
     std::chrono::steady_clock::time_point failingSince_;
+    std::chrono::steady_clock::time_point heardAt_ = std::chrono::steady_clock::now();
 };
+
+// Waits until no worker of a reprocessing job uses the folder, and keeps the machine from starting
+// one. Null if the folder does not exist.
+Result<std::shared_ptr<void>> lockNextFolder(const std::string& folder);
 
 }  // namespace foreshard

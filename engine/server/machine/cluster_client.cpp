@@ -110,15 +110,31 @@ Result<Membership> joinCluster(const MachineFolder& folder, const Token& token, 
     return folder.read();
 }
 
-Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience)
+Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience,
+                                  const std::string& job)
 {
-    return askStatusAt(folder.localEndpoint(), {}, patience);
+    return askStatusAt(folder.localEndpoint(), {}, patience, job);
+}
+
+Status tellLeader(const MachineFolder& folder, const Command& command, Nanos patience)
+{
+    const auto read = [](BytesView bytes) -> std::optional<Status> {
+        const Result<Message> message = decode(bytes);
+        const auto* reply = message.ok() ? std::get_if<CommandReply>(&*message) : nullptr;
+        if (reply == nullptr || (!reply->ok && reply->code == Errc::kBusy)) return std::nullopt;
+        return reply->ok ? Status{} : Error{reply->code, reply->message};
+    };
+    FS_TRY(const std::optional<Status> outcome,
+           ask<Status>({}, {{folder.localEndpoint()}}, encode(command), patience, read));
+    return outcome.value_or(
+        Error{Errc::kTimeout, "no leader has accepted the command: see `foreshard cluster status`"});
 }
 
 Result<ClusterSnapshot> askStatusAt(const std::string& endpoints, const std::string& keys,
-                                    Nanos patience)
+                                    Nanos patience, const std::string& job)
 {
     Command command;
+    command.job = job;
     command.body = StatusCommand{};
     const auto read = [](BytesView bytes) -> std::optional<ClusterSnapshot> {
         Result<Message> message = decode(bytes);

@@ -3,6 +3,7 @@
 // own.
 #include "engine/server/machine/machine_folder.h"
 #include "engine/server/machine/token.h"
+#include "engine/common/model/command.h"
 #include "engine/common/model/snapshot.h"
 
 namespace foreshard {
@@ -14,10 +15,12 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
 // `machine` gets its key here, unless it has one.
 Result<Membership> joinCluster(const MachineFolder& folder, const Token& token, Machine machine,
                                Nanos patience);
-// By way of the `serve` that runs in the folder. kTimeout.
-Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience);
+// By way of the `serve` that runs in the folder. An empty `job` is the deployed one. kTimeout.
+Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience, const std::string& job = {});
+// Likewise, for a command that may be repeated. Repeats it while the leader answers kBusy.
+Status tellLeader(const MachineFolder& folder, const Command& command, Nanos patience);
 // Of any engine. `endpoints` may be a list; `keys`: a KeyFolder, or empty. kTimeout.
 Result<ClusterSnapshot> askStatusAt(const std::string& endpoints, const std::string& keys,
-                                    Nanos patience);
+                                    Nanos patience, const std::string& job = {});
 
 }  // namespace foreshard

@@ -29,7 +29,7 @@ struct MachineFolder {
     std::string memberMark() const { return path + "/member.begun"; }
     std::string leftMark() const { return path + "/LEFT"; }
     std::string drillMark() const { return path + "/DRILL"; }
-    std::string localEndpoint() const { return "ipc://" + path + "/ctl.sock"; }
+    std::string localEndpoint() const { return "ipc://" + home() + "/ctl.sock"; }
 
     // Makes the folder and a key, or takes that of a join that has failed; gives the public one.
     // kBusy: it has other files.

@@ -7,6 +7,7 @@
 #include "engine/connectors/postgres/replication_slots.h"
 #include "engine/connectors/postgres/table_address.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/server/config/config_line.h"
 #include "engine/server/host/pipeline_options.h"
@@ -31,6 +32,16 @@ Bytes settingLinesOf(const catalog::JobDefinition& definition, const RunWords& c
         lines += formatConfigLine(name, {kind, {value}}) + '\n';
     }
     return lines;
+}
+
+// The settings name a job's option as a flag.
+Result<EngineHostOptions> checkedOptions(const RunWords& words, const Roster& roster)
+{
+    Result<EngineHostOptions> options = partitionedJobOptions(words, roster);
+    if (options.ok() || !options.error().message.starts_with("--")) return options;
+    Error error = options.error();
+    error.message.replace(0, 2, "the option ");
+    return sql::withState(sql::SqlState::kInvalidParameter, std::move(error));
 }
 
 Status checkSources(const RunWords& words, const StreamSchema& schema, const CatalogJob& job,
@@ -77,7 +88,7 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
     const Result<RunWords> words = machine.readSettings(machine.writeSettings(lines, {}));
     if (!words.ok()) return words.error().withoutPosition().withAdvice("correct the option");
     const Roster roster = rosterOfJob(here.roster, job);
-    FS_TRY(const EngineHostOptions options, partitionedJobOptions(*words, roster));
+    FS_TRY(const EngineHostOptions options, checkedOptions(*words, roster));
     const StreamSchema& schema = options.edge.schema;
     FS_TRY_STATUS(checkSources(*words, schema, job, here.self.name));
     FS_TRY_STATUS(checkUnusedSinkFiles(options, roster));
@@ -108,7 +119,7 @@ Status retuneCatalogJob(const MachineOptions& machine, const catalog::JobDefinit
     FS_TRY(const Membership here, machine.folder.read());
     const Result<RunWords> words = machine.readSettings(settings);
     if (!words.ok()) return words.error().withoutPosition().withAdvice("correct the option");
-    FS_TRY_STATUS(partitionedJobOptions(*words, rosterOfJob(here.roster, job)));
+    FS_TRY_STATUS(checkedOptions(*words, rosterOfJob(here.roster, job)));
     return {};
 }
 

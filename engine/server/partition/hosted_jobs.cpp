@@ -47,6 +47,7 @@ std::function<void(bool)> afterAll(std::size_t count, const std::function<void(b
 HostedJobs::HostedJobs(const MachineOptions& options, const Membership& here, const Env& env,
                        RosterFollower& follower, MachineForecasts& forecasts)
     : options_(options),
+      self_(here.self),
       env_(env),
       follower_(follower),
       forecasts_(forecasts),
@@ -62,7 +63,7 @@ HostedJobs::HostedJobs(const MachineOptions& options, const Membership& here, co
 void HostedJobs::addTo(PartitionMachine::Options& machine)
 {
     set_.addTo(machine);
-    if (options_.pgServer != nullptr)
+    if (options_.pgServer != nullptr && rulesOf(machine.roster).dividesJob)
         machine.services.emplace_back(
             std::bind_front(makeStatementService, std::ref(*options_.pgServer)));
 }
@@ -97,6 +98,8 @@ MachineOptions HostedJobs::optionsOf(const CatalogObject& object) const
 {
     MachineOptions own = options_;
     own.folder = {jobsFolderOf(options_) + '/' + folderNameOf(object.job), options_.folder.path};
+    if (object.job.host == self_.name)
+        own.folder.path = DataDirectory(options_.folder.path).at(kNextGenerationFolder);
     own.job = printable(current_->fullName(object));
     own.log = [log = options_.log, prefix = "job " + own.job + ": "](LogLevel level, LogLine line) {
         log(level, {line.topic, prefix + std::string(line.text)});
@@ -110,7 +113,8 @@ void HostedJobs::follow(const Roster& roster)
     catalog_.showRoster(roster);
     env_.strand.post([this] {
         for (const auto& [generation, job] : jobs_)
-            if (const CatalogObject* const object = current_->ownerOfJob(generation))
+            if (const CatalogObject* const object = current_->ownerOfJob(generation);
+                object != nullptr && object->job.host != self_.name)
                 files_.post([this, folder = job->options.folder, settings = object->job] {
                     static_cast<void>(writeFolder(folder, settings));
                 });
@@ -151,7 +155,8 @@ void HostedJobs::reconcile()
     for (const auto& [generation, job] : jobs_)
         if (job->machine != nullptr && current_->ownerOfJob(generation) == nullptr)
             stop(generation, *job);
-    for (const CatalogObject& object : current_->objects) {
+    for (const CatalogObject* const listed : current_->listed()) {
+        const CatalogObject& object = *listed;
         const std::uint64_t generation = object.job.generation;
         if (generation == 0) continue;
         const auto [entry, isNew] = jobs_.try_emplace(generation);
@@ -165,7 +170,9 @@ void HostedJobs::reconcile()
                 .get();
         job->settings = object.job.settings;
         files_.post([this, job, settings = object.job] {
-            const Result<Roster> roster = writeFolder(job->options.folder, settings);
+            const Result<Roster> roster = settings.host == self_.name
+                                              ? claimFolder(*job, settings)
+                                              : writeFolder(job->options.folder, settings);
             if (roster.ok()) return env_.strand.post([=, this] { run(*job, settings, *roster); });
             job->options.log(LogLevel::kWarning,
                              "cannot start on this machine: " + roster.error().message);
@@ -210,8 +217,12 @@ void HostedJobs::run(Job& job, const CatalogJob& settings, const Roster& roster)
                        std::bind_front(&HostedJobs::send, this, id, kPredictService));
     };
     ServiceNetwork& services = machine.router().services();
-    job.listeners = {services.listen(kViewService, env_.strand, takeRows),
-                     services.listen(kPredictService, env_.strand, predict)};
+    if (!machine.isPinned()) {
+        job.listeners = {services.listen(kViewService, env_.strand, takeRows),
+                         services.listen(kPredictService, env_.strand, predict)};
+        job.cleaner = std::make_unique<FolderCleaner>(job.options, Membership{roster, self_}, env_,
+                                                      job.workers);
+    }
     if (const Status started = machine.start(); !started.ok()) follower_.fail(started.error());
     reconcile();
 }
@@ -221,6 +232,7 @@ void HostedJobs::stop(std::uint64_t generation, Job& job)
     if (std::exchange(job.isStopping, true)) return;
     job.machine->agent().shutDown([this, generation, &job] {
         files_.post([this, generation, &job] {
+            job.cleaner.reset();
             job.repairs->strand.stop();
             env_.strand.post([this, generation, &job] {
                 job.repairs.reset();
@@ -249,7 +261,8 @@ std::vector<HostedJobs::Job*> HostedJobs::runningJobs()
 void HostedJobs::drainWith(Agent& deployed, const std::function<void(bool)>& done)
 {
     isStopping_ = true;
-    const std::vector<Job*> running = runningJobs();
+    std::vector<Job*> running = runningJobs();
+    std::erase_if(running, [](const Job* job) { return job->machine->isPinned(); });
     const auto drained = afterAll(running.size() + 1, done);
     deployed.drain(drained);
     for (Job* const job : running)
@@ -267,6 +280,19 @@ void HostedJobs::shutDown(const Strand::Task& done)
                 [this, stopped] { env_.strand.post([stopped] { stopped(true); }); });
         });
     stopped(true);
+}
+
+// The client of the change has written the folder, and takes the lock before it reads the job's
+// files or deletes them.
+Result<Roster> HostedJobs::claimFolder(Job& job, const CatalogJob& settings) const
+{
+    const MachineFolder& folder = job.options.folder;
+    FS_TRY(std::shared_ptr<void> lock, PosixDisk().lock(DataDirectory(folder.path).lock()));
+    FS_TRY(Membership next, folder.read());
+    if (storageOf(next.roster) != settings.generation)
+        return Error{Errc::kStale, folder.path + " belongs to another change"};
+    job.lock = std::move(lock);
+    return std::move(next.roster);
 }
 
 Result<Roster> HostedJobs::writeFolder(const MachineFolder& folder, const CatalogJob& job) const

@@ -5,6 +5,7 @@
 #include "engine/cluster/jobs/job_set.h"
 #include "engine/server/catalog/cluster_catalog.h"
 #include "engine/server/forecast/machine_forecasts.h"
+#include "engine/server/partition/folder_cleaner.h"
 #include "engine/server/partition/repairs.h"
 #include "engine/server/partition/worker_processes.h"
 
@@ -38,6 +39,8 @@ private:
         WorkerProcesses workers;
         JobMachine* machine = nullptr;  // null until the folder exists
         std::unique_ptr<Repairs> repairs;
+        std::unique_ptr<FolderCleaner> cleaner;
+        std::shared_ptr<void> lock;  // of the reprocessing job's folder
         std::vector<std::shared_ptr<void>> listeners;
         Bytes settings;  // in its folder
         bool isStopping = false;
@@ -55,11 +58,13 @@ private:
     void followSettings(Job& job, const CatalogJob& wanted);
     void run(Job& job, const CatalogJob& settings, const Roster& roster);
     void stop(std::uint64_t generation, Job& job);
-    // These two block, on files_ and on cleaner_.
+    // These block: the last on cleaner_, and the others on files_.
+    Result<Roster> claimFolder(Job& job, const CatalogJob& settings) const;
     Result<Roster> writeFolder(const MachineFolder& folder, const CatalogJob& job) const;
     void deleteStorage(const DroppedStorage& storage);
 
     const MachineOptions& options_;
+    const Machine self_;
     Env env_;
     RosterFollower& follower_;
     MachineForecasts& forecasts_;

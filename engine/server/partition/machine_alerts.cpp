@@ -77,10 +77,9 @@ MachineAlerts::MachineAlerts(const MachineOptions& options, Machine self, Strand
 {
 }
 
-// A temporary cluster has the settings of another, in whose name it must not notify.
 void MachineAlerts::configure(const Roster& roster)
 {
-    if (!self_.is(MachineRole::kControl) || roster.change.step == GenerationStep::kBuilding) return;
+    if (!self_.is(MachineRole::kControl)) return;
     const Result<RunWords> words = options_.readSettings(roster.settings);
     const Result<AlertSettings> settings =
         words.ok() ? alertSettingsOf(words->alerts) : Result<AlertSettings>(words.error());

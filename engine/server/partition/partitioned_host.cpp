@@ -81,11 +81,12 @@ public:
             }
             if (upgrades != awaitsUpgrade(now_.roster)) restart("the data format changed");
             if (std::exchange(generation, now_.roster.generation) != now_.roster.generation) {
-                if (!jobs_ || roles != now_.self.roles) restart("the machine has other duties");
+                if (!rules().dividesJob || roles != now_.self.roles)
+                    restart("the machine has other duties");
                 FS_TRY_STATUS(switchGeneration());
                 settings = now_.roster.settings;
             }
-            if (jobs_) jobs_->follow(now_.roster);
+            jobs_->follow(now_.roster);
             // Workers read the stored settings, so they restart only after follow().
             if (settings != now_.roster.settings || format != now_.roster.dataFormat) {
                 const std::string changed =
@@ -261,7 +262,7 @@ private:
                          rules().followsLeader ? kNoLeaderOfUndivided : kNoLeader);
             // The machine may have been removed, and then joins again.
             if (options_.elastic && !stopping_
-                && ((workers_.isIdle() && (!jobs_ || jobs_->isIdle())) || rules().followsLeader))
+                && ((workers_.isIdle() && jobs_->isIdle()) || rules().followsLeader))
                 CrashHandler::startAnew();
         };
         if (options_.metrics != nullptr)
@@ -273,14 +274,11 @@ private:
         else
             machine.services.insert(machine.services.end(),
                                     {makeOverviewService, makeEventService});
-        // A temporary cluster has the settings of another, whose machines it must not scale.
-        if (now_.roster.change.step != GenerationStep::kBuilding)
-            services_.forecasts->addTo(machine);
+        services_.forecasts->addTo(machine);
         machine.services.emplace_back([](const CoordinatorPort& port) {
             return std::make_unique<GenerationCoordinator>(port);
         });
-        if (rules().dividesJob && now_.roster.change.step != GenerationStep::kBuilding)
-            jobs_.emplace(options_, now_, *env_, follower_, *services_.forecasts).addTo(machine);
+        jobs_.emplace(options_, now_, *env_, follower_, *services_.forecasts).addTo(machine);
         machine.services.emplace_back(makeJobManager);
         history_.addTo(machine);
         machine_.emplace(*env_, std::move(machine), workers_);
@@ -293,9 +291,9 @@ private:
         connectWorkers();
         services_.drills = obeyDrills(*machine_, workers_, options_.folder, stopping_);
         FS_TRY_STATUS(machine_->start());
-        if (jobs_) jobs_->start(*machine_);
+        jobs_->start(*machine_);
         services_.views = serveViews(options_, now_.roster, machine_->services(), strand_,
-                                     jobs_ ? &jobs_->catalog() : nullptr);
+                                     rules().dividesJob ? &jobs_->catalog() : nullptr);
         services_.log =
             serveMachineLog(options_.folder.path, machine_->door(), machine_->services(), strand_);
         sample(strand_.wallNow(), now_.self.is(MachineRole::kNode) && !rules().followsLeader);
@@ -357,14 +355,13 @@ private:
                 if (kind_.node) return machine_->door().drain(done);
                 if (awaitsUpgrade(machine_->door().roster())) return done(false);
                 if (ownsUndividedJob()) return done(true);
-                jobs_ ? jobs_->drainWith(agent, done) : agent.drain(done);
+                jobs_->drainWith(agent, done);
             });
         if (!led)
             options_.log(LogLevel::kWarning,
                          "machine: --drain-timeout is over: the remaining partitions fail over");
-        if (jobs_)
-            await(kLastOwnerStopsWithin,
-                  [this](const auto& done) { jobs_->shutDown([done] { done(true); }); });
+        await(kLastOwnerStopsWithin,
+              [this](const auto& done) { jobs_->shutDown([done] { done(true); }); });
         const std::optional<bool> ownedAlone =
             await(kLastOwnerStopsWithin + Agent::kStopGrace, [this, &agent](const auto& done) {
                 // With --ack local, no successor is as good as this machine.
@@ -406,7 +403,7 @@ private:
     std::optional<Env> env_;
     MachineHistory history_;
     WorkerProcesses workers_{options_, strand_, follower_};
-    std::optional<HostedJobs> jobs_;  // of a partitioned cluster
+    std::optional<HostedJobs> jobs_;
     std::optional<PartitionMachine> machine_;
     std::unique_ptr<Repairs> repairs_;
     struct {

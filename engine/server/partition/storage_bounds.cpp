@@ -15,7 +15,7 @@ StorageBounds StorageBounds::of(const EdgeOptions& edge, const Roster& roster)
                                edge.boxes.retainAge.count() > 0};
     if (chosen.diskBytes > 0 || chosen.isLimitedByAge || rulesOf(roster).keepsAllInput)
         return chosen;
-    // A temporary cluster fills the sinks from its buffer boxes.
+    // Reprocessing fills the sinks from its buffer boxes.
     const bool isCache = roster.change.step != GenerationStep::kBuilding
                          && !sourceOfKind(edge.schema, SourceKind::kPushed);
     return {isCache ? kDefaultHistoryBytes : 0, kDefaultHistoryBytes};

@@ -15,6 +15,7 @@
 #include "engine/server/partition/connectors/job_change_steps.h"
 #include "engine/server/partition/connectors/producer_relay.h"
 #include "engine/server/partition/connectors/remote_sink.h"
+#include "engine/server/partition/defined_policy.h"
 #include "engine/server/partition/detail_service.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/past_service.h"
@@ -74,6 +75,8 @@ WorkerServices makeWorkerServices(const WorkerPort& port, WorkerNodes& nodes)
     services.push_back(makeProducerService(port));
     services.push_back(makeRemoteSinkService(port));
     services.push_back(std::make_unique<SavepointService>(port));
+    if (!port.machine.job.empty() && port.here.roster.change.step != GenerationStep::kBuilding)
+        services.push_back(makeDefinedPolicyService(port));
     if (rulesOf(port.here.roster).engineManagesNodes)
         services.push_back(makeClusterNewsService(port, nodes));
     return services;

@@ -13,7 +13,7 @@ bool Changes::handles(const Tokens& statement)
 bool Changes::shows(const Tokens& statement) const
 {
     return session_ != nullptr && statement[0].is("show")
-           && isAnyOf(statement[1], {"jobs", "objects", "create"});
+           && isAnyOf(statement[1], {"jobs", "objects", "create", "versions"});
 }
 
 Status Changes::checkAllowed(const std::string& verb, const Settings& settings) const
