@@ -35,7 +35,8 @@ Result<JobSnapshot> askJobStatus(const CtlConnection& ctl, bool acceptsCatalogJo
     if (status != nullptr && !status->jobName.empty()) {
         if (acceptsCatalogJob) return status->job;
         return Error{Errc::kUnsupported, "job: statements change a job of the catalog"}.withAdvice(
-            "use CREATE OR REPLACE or DROP; SHOW VERSIONS has the statements for a rollback");
+            "use CREATE OR REPLACE or DROP, or omit --job for the deployed job; SHOW VERSIONS has "
+            "the statements for a rollback");
     }
     if (status != nullptr && status->job.phase != JobPhase::kUnmanaged) return status->job;
     return Error{Errc::kUnsupported, "job: this is one process, or a cluster that is not upgraded"}
@@ -69,7 +70,7 @@ Result<std::string> listJobVersions(const CtlConnection& ctl)
     FS_TRY_STATUS(askJobStatus(ctl, true));
     FS_TRY(const CommandReply reply, askAboutJob(ctl, JobVersionsCommand{}, false));
     FS_TRY(const JobVersions versions, decodeFields<JobVersions>(reply.job));
-    std::string text = versions.empty() ? "the cluster has no job yet\n" : "";
+    std::string text = versions.empty() && ctl.job.empty() ? "the cluster has no job yet\n" : "";
     auto all = nlohmann::ordered_json::array();
     for (const JobVersion& one : versions) {
         const std::string time = isoMoment(one.createdMs);

@@ -167,6 +167,8 @@ class Reprocessing(GenerationTest):
         command = self.start_change(None, "--config", never_caught_up, "--reprocess")
         reprocessing = ("foreshard.reprocessing", "running", ["m0", "m0"])
         self.await_listed(reprocessing)
+        self.assertIn("cannot be changed", self.machines[0].ctl(
+            "--job", reprocessing[0], "policy", "fixed:77", check=False).stderr)
         self.machines[0].end()
         self.machines[0].start()
         self.await_listed(reprocessing)

@@ -117,6 +117,12 @@ class TwentyJobs(JobsTest):
         yield "stopped by bad input"
         self.assertIn("cannot apply the change", self.jobs()["broken"].problem)
         self.rows("DROP TABLE changes CASCADE")
+        self.append("in.csv", "n", *map(str, range(100_000)))
+        for name, total in [("deployed", "sum(n)"), ("reprocessed", "sum(n + 1)")]:
+            self.append(f"{name}.sql", f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');",
+                        f"CREATE MATERIALIZED VIEW deployed AS SELECT {total} AS total FROM i")
+            self.machines[0].ctl("job", "deploy", self.folder / f"{name}.sql", "--reprocess")
+            yield name
 
     def test_the_trouble_of_one_job_does_not_pause_the_others(self):
         self.create_jobs()

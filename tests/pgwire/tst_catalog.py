@@ -1,4 +1,5 @@
 """CREATE, ALTER and DROP in a cluster, and the jobs that they start and stop."""
+import contextlib
 import json
 import re
 import shutil
@@ -244,6 +245,10 @@ class Catalog(CatalogTest):
         began = time.monotonic()
         self.deploy("SELECT n FROM i")
         self.await_rows(joined, [(3,)])
+        self.await_rows("SELECT state, measured_at > '2020-01-01' FROM foreshard.freshness "
+                        "WHERE view_name = 'deployed'", [("running", True)])
+        self.assertEqual([job.kind for job in self.jobs().values()],
+                         ["deployed job", "materialized view"])
         self.assertIn("deployed job", self.assert_fails("42P07", "DROP VIEW deployed"))
         self.deploy("SELECT n + 1 AS n FROM i", "--reprocess")
         self.operate("job", "rescale", 2)
@@ -263,7 +268,7 @@ class Catalog(CatalogTest):
         self.db.add_notice_handler(lambda notice: notices.append(notice.message_primary))
         self.assertEqual(self.rows("TABLE total"), [(7,)])
         folders = list((self.cluster / "m0/jobs").iterdir())
-        self.rows(create.format("WITH (policy = 'fixed:700')", ""))
+        self.rows(create.format("WITH (policy = 'fixed:700')", "").replace("SELECT", "select "))
         self.assertIn("keeps its job", notices[-1])
         self.wait_for(lambda: {shard["interval_ms"] for shard in self.job_status("total")["shards"]}
                       == {700})
@@ -284,6 +289,7 @@ class Catalog(CatalogTest):
                                ("WITH (partitions = 2)", "+ 1")]:
             self.rows(create.format(options, query))
         self.assertEqual(self.rows("TABLE total"), [(8,)])
+        self.rows("ALTER TABLE t RENAME TO u; CREATE TABLE t (n int)")
         self.rows(self.rows("SHOW VERSIONS total")[0][-1])
         self.restart_cluster()
         self.assertEqual(self.rows("TABLE total"), [(7,)])
@@ -294,6 +300,37 @@ class Catalog(CatalogTest):
              (4, "replaced by a new job", 1)])
         self.assertIn("CREATE OR REPLACE", self.ctl("--job", "total", "job", "rescale", 2).stderr)
         self.assert_fails("42809", "SHOW VERSIONS t")
+
+    def test_a_replaced_sink_rewrites_its_destination_only_when_asked_to(self):
+        self.rows("CREATE TABLE t (n int); INSERT INTO t SELECT generate_series(1, 20)")
+
+        def in_table():
+            with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as db:
+                with contextlib.suppress(sqlite3.OperationalError):
+                    return sorted(n for n, in db.execute("SELECT n FROM copy"))
+
+        def in_files():
+            return sorted(json.loads(line)["n"] for path in self.folder.glob("out.p*.jsonl")
+                          for line in path.read_text().splitlines(True) if line.endswith("\n"))
+        for read, place in [
+                (in_table, f"connector = 'sqlite', path = '{self.folder}/out.db', table = 'copy'"),
+                (in_files, f"path = '{self.folder}/out.jsonl'")]:
+            create = f"CREATE OR REPLACE SINK {{}} WITH ({place}{{}}) AS SELECT n * {{}} AS n FROM t"
+            self.rows(create.format("s", ", partitions = 2", 1))
+            self.wait_for(lambda: read() == list(range(1, 21)))
+            self.assertIn("rewrite = true", self.assert_fails("42000", create.format("s", "", 2)))
+            self.assertIn('sink "s" writes there', self.assert_fails(
+                "42000", create.format("other", ", rewrite = true", 2)))
+            for factor, partitions in (2, 1), (3, 3):
+                self.rows(create.format("s", f", rewrite = true, partitions = {partitions}", factor))
+                self.wait_for(lambda: read() == [n * factor for n in range(1, 21)])
+            self.rows("DROP SINK s;" + create.format("other", ", rewrite = true", 4))
+            self.wait_for(lambda: read() == [n * 4 for n in range(1, 21)])
+            if read is in_table:
+                self.rows("DROP SINK other")
+        self.restart_cluster()
+        self.rows("INSERT INTO t VALUES (21)")
+        self.wait_for(lambda: in_files() == [n * 4 for n in range(1, 22)])
 
 
 class Databases(CatalogTest):

@@ -159,14 +159,32 @@ Status JobCatalog::rename(ObjectId id, const std::string& name)
     return {};
 }
 
-Status JobCatalog::retune(const CatalogObject& changed)
+Status JobCatalog::replace(ObjectId id, CatalogObject changed)
 {
-    const auto object = std::ranges::find(objects, changed.id, &CatalogObject::id);
-    if (object == objects.end() || object->job.generation != changed.job.generation)
-        return droppedMeanwhile();
-    object->options = changed.options;
-    object->job.settings = changed.job.settings;
-    object->versions = changed.versions;
+    const auto object = std::ranges::find(objects, id, &CatalogObject::id);
+    if (object == objects.end()) return droppedMeanwhile();
+    if (changed.id == id) {
+        if (object->job.generation != changed.job.generation) return droppedMeanwhile();
+        object->options = changed.options;
+        object->job.settings = changed.job.settings;
+        object->versions = changed.versions;
+        return {};
+    }
+    const auto refusal = [&](const std::string& cause, const std::string& advice) {
+        return sql::withState(
+            sql::SqlState::kDependentObjects,
+            Error{Errc::kInvalid, "cannot replace " + titleOf(*object) + ": " + cause}.withAdvice(
+                advice));
+    };
+    if (std::ranges::count(changed.reads, id) > 0)
+        return refusal("the new definition reads it", "choose another name");
+    if (const auto dependents = dependentsOf(id); !dependents.empty())
+        return refusal(titleOf(*dependents.front()) + " depends on it",
+                       "drop that first, and create it again afterwards");
+    JobCatalog next = *this;
+    FS_TRY_STATUS(next.drop(id, false));
+    FS_TRY_STATUS(next.add(std::move(changed)));
+    *this = std::move(next);
     return {};
 }
 

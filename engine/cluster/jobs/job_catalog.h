@@ -16,6 +16,8 @@ inline constexpr std::uint32_t kFirstFormatWithCatalog = 5;
 // The job that computes the deployed job's next generation, and its folder on its machine.
 inline constexpr char kReprocessingJob[] = "foreshard.reprocessing";
 inline constexpr char kNextGenerationFolder[] = "next";
+// CatalogEntry::kind of the deployed job, which has no name.
+inline constexpr char kDeployedKind[] = "deployed job";
 
 using ObjectId = std::int64_t;  // also the oid that PostgreSQL clients see
 inline constexpr ObjectId kPublicSchemaId = 2200;
@@ -66,7 +68,7 @@ struct CatalogObject {
     Bytes shape = {};          // see encodeView()
     std::uint64_t stream = 0;  // that has the rows of a table without a connector
     CatalogJob job = {};
-    JobVersions versions = {};  // of an object with a job; each has its CREATE statement
+    JobVersions versions = {};  // of an object with a job; each has the clauses after the name
 };
 
 inline const char* kindText(const CatalogObject& object)
@@ -107,8 +109,8 @@ struct JobCatalog {
     // After an error, these four leave the catalog unchanged.
     Status add(CatalogObject object);
     Status rename(ObjectId id, const std::string& name);
-    // Takes the options, settings and versions for the job that the object already has.
-    Status retune(const CatalogObject& changed);
+    // An object with the same id keeps its job, and takes the options, settings and versions.
+    Status replace(ObjectId id, CatalogObject changed);
     Status drop(ObjectId id, bool cascades);
     // "table \"orders\""
     std::string titleOf(const CatalogObject& object) const;

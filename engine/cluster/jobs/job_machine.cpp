@@ -179,8 +179,11 @@ void JobMachine::lead(const CoordinatorPort& leader,
 
 void JobMachine::describe(CatalogEntry& entry) const
 {
-    if (!coordinator_ || !view_->isComplete()) return;
-    const ClusterSnapshot status = view_->snapshot();
+    if (coordinator_ && view_->isComplete()) describePartitions(view_->snapshot(), entry);
+}
+
+void describePartitions(const ClusterSnapshot& status, CatalogEntry& entry)
+{
     entry.state = nameOf(PartitionState::kRunning);
     entry.partitions = status.partitions;
     bool runs = true;

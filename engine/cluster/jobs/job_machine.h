@@ -13,6 +13,9 @@ namespace foreshard {
 // How the keys of a job's blobs begin.
 inline constexpr BytesView kJobBlobPrefix = "jobs/";
 
+// Sets the state and the figures of a job.
+void describePartitions(const ClusterSnapshot& status, CatalogEntry& entry);
+
 class JobMachine {
 public:
     // `machine` and `workers` outlive this object.

@@ -170,6 +170,11 @@ private:
         listAt_ = port_.view.now() + kListJobsEvery;
         if (!keeper_) return;
         const JobCatalog& catalog = *set_.catalog_;
+        deployed_.reset();
+        if (const Roster& roster = port_.keeper.roster();
+            !roster.awaitsJob && rulesOf(roster).dividesJob && port_.view.isComplete())
+            describePartitions(port_.view.snapshot(),
+                               deployed_.emplace(CatalogEntry{"", kDeployedKind}));
         entries_.clear();
         for (const CatalogObject* const object : catalog.listed()) {
             CatalogEntry& entry =
@@ -193,6 +198,7 @@ private:
         if (order->known <= keeper_->version()) news.catalog = keeper_->encoded();
         if (news.listing != 0) list();
         std::ranges::copy_if(entries_, std::back_inserter(news.jobs), &CatalogEntry::hasJob);
+        if (deployed_) news.jobs.push_back(*deployed_);
         if (news.listing != 0 || !news.catalog.empty() || !news.jobs.empty())
             port_.services.send(from, kCatalogService, encodeFields(std::move(news)));
         if (!order->draft.empty() && sender->is(MachineRole::kControl)
@@ -236,6 +242,7 @@ private:
     std::shared_ptr<void> listener_;
     std::size_t removing_ = 0;  // blobs
     std::vector<CatalogEntry> entries_;
+    std::optional<CatalogEntry> deployed_;
     Nanos listAt_{0};
     Lifetime lifetime_;
 };
@@ -340,8 +347,12 @@ Result<bool> JobSet::divert(const std::string& client, const Command& command)
     }
     for (const CatalogObject* const object : catalog_->listed()) {
         if (object->job.generation == 0 || catalog_->fullName(*object) != command.job) continue;
-        if (std::holds_alternative<JobVersionsCommand>(body)) {
-            leader_->sendVersions(client, command, object->versions);
+        // The deployed job would inherit the change.
+        if (object == &catalog_->reprocessing && !onlyAsks(command))
+            return Error{Errc::kUnsupported, "the reprocessing job cannot be changed"}.withAdvice(
+                "wait for the switch, and change the deployed job");
+        if (std::holds_alternative<JobVersionsCommand>(body) && options_.versionsOf) {
+            leader_->sendVersions(client, command, options_.versionsOf(*catalog_, *object));
             return true;
         }
         const auto job = jobs_.find(object->job.generation);

@@ -17,6 +17,8 @@ public:
         // The state of the jobs, every second and in reply to CatalogOrder::listing.
         std::function<void(std::uint64_t listing, std::vector<CatalogEntry>)> onListing;
         MakeCoordinatorService service = {};  // for the coordinator of each job; may be empty
+        // For clients. May be empty.
+        std::function<JobVersions(const JobCatalog&, const CatalogObject&)> versionsOf = {};
     };
 
     explicit JobSet(Options options) : options_(std::move(options)) {}

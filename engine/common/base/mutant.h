@@ -80,6 +80,7 @@ enum class Mutant : std::uint8_t {
     kTrustHistory,              // a restored database is taken for the one that the job has read
     kTrustNewPartition,         // an attached partition is taken for an empty one
     kCatalogInPlace,            // a version of the catalog overwrites the parts of the current one
+    kTakeUnfinishedWrite,       // a reader of a pushed table takes the rows of a crashed writer
 };
 
 struct MutantName {

@@ -2,6 +2,7 @@
 // A write of a pushed table is a run of messages in its stream. A writer that fails leaves a prefix
 // of that run, which every reader must skip (engine/server/tables/FORMAT.md). Pure.
 #include "engine/common/base/bytes.h"
+#include "engine/common/base/mutant.h"
 
 #include <algorithm>
 #include <charconv>
@@ -50,7 +51,7 @@ public:
     template <class Take>
     void add(std::uint64_t position, const WriteMark& mark, Message message, const Take& take)
     {
-        if (mark != mark_) release(false, take);
+        if (mark != mark_) release(mutant(Mutant::kTakeUnfinishedWrite), take);
         mark_ = mark;
         held_.push_back(std::move(message));
         if (position + 1 >= mark.end) release(true, take);

@@ -128,7 +128,9 @@ std::string sinksScript(const JobCatalog& catalog)
 {
     std::string text;
     for (const CatalogObject& object : catalog.objects)
-        if (object.kind == ObjectKind::kSink) text += createStatementOf(catalog, object) + ";\n";
+        if (object.kind == ObjectKind::kSink)
+            text +=
+                createStatementOf(catalog, object).insert(sizeof "CREATE", "OR REPLACE ") + ";\n";
     return text.empty() ? text : kScriptHead + text;
 }
 

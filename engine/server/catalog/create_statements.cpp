@@ -121,9 +121,7 @@ private:
     Status add() const
     {
         return scope_.edit([object = object_, replaced = replaced_](JobCatalog& catalog) {
-            if (object.id == replaced) return catalog.retune(object);
-            const Status dropped = catalog.drop(replaced, false);
-            return dropped.ok() ? catalog.add(object) : dropped;
+            return replaced == 0 ? catalog.add(object) : catalog.replace(replaced, object);
         });
     }
 

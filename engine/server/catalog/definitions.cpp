@@ -188,12 +188,28 @@ std::string createStatementOf(const JobCatalog& catalog, const CatalogObject& ob
     if (object.kind == ObjectKind::kSchema) return text;
     if (object.kind == ObjectKind::kSecret) return text + " AS '***'";
     if (object.kind == ObjectKind::kFunction) return text + object.definition;
-    const bool isTable = object.kind == ObjectKind::kTable;
-    if (isTable && !object.definition.empty()) text += " (" + object.definition + ')';
-    if (!object.target.empty())
-        text += (object.kind == ObjectKind::kSink ? " INTO " : " ") + shown(object.target);
-    if (!object.options.empty()) text += " WITH (" + shown(object.options) + ')';
-    return isTable ? text : text + " AS " + shown(object.definition);
+    if (object.kind != ObjectKind::kTable) return text + ' ' + shown(storedClausesOf(object));
+    if (!object.definition.empty()) text += " (" + object.definition + ')';
+    return object.options.empty() ? text : text + " WITH (" + shown(object.options) + ')';
+}
+
+std::string storedClausesOf(const CatalogObject& object)
+{
+    std::string text = object.target;
+    if (!text.empty() && object.kind == ObjectKind::kSink) text.insert(0, "INTO ");
+    if (!object.options.empty()) text += " WITH (" + object.options + ')';
+    return text + " AS " + object.definition;
+}
+
+JobVersions shownVersionsOf(const JobCatalog& catalog, const CatalogObject& object)
+{
+    JobVersions versions = object.versions;
+    for (JobVersion& version : versions)
+        version.sql =
+            "CREATE OR REPLACE " + sql::planner::upperCase(nameOf(object.kind)) + ' '
+            + qualifiedName(catalog, object) + ' '
+            + withNames(version.sql, catalog, std::bind_front(qualifiedName, std::cref(catalog)));
+    return versions;
 }
 
 }  // namespace foreshard::catalog

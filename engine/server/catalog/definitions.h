@@ -48,5 +48,9 @@ std::string storedNameOf(const CatalogObject& object);
 void describeObjects(const JobCatalog& catalog, pg::Catalog& out);
 // Never has the value of a secret.
 std::string createStatementOf(const JobCatalog& catalog, const CatalogObject& object);
+// What follows the name in that statement, with references. For a view or sink.
+std::string storedClausesOf(const CatalogObject& object);
+// Each with the CREATE OR REPLACE statement that returns to it, in today's names.
+JobVersions shownVersionsOf(const JobCatalog& catalog, const CatalogObject& object);
 
 }  // namespace foreshard::catalog

@@ -112,6 +112,7 @@ private:
             std::string flag = name;
             std::ranges::replace(flag, '_', '-');
             if (std::ranges::count(kFlagOptions, name) > 0) job_.flags[flag] = text;
+            if (name == "rewrite") FS_TRY_STATUS(takeRewrite(object, pg::lowerCase(text)));
             if (name != "partitions") continue;
             const char* const end = text.data() + text.size();
             if (std::from_chars(text.data(), end, job_.partitions = 0).ptr != end
@@ -120,6 +121,14 @@ private:
                     "use a number from 1 to " + std::to_string(kJobPartitionsMax));
         }
         return {};
+    }
+
+    Status takeRewrite(const CatalogObject& object, const std::string& value)
+    {
+        job_.rewrites = value == "true";
+        if (object.kind == ObjectKind::kSink && (job_.rewrites || value == "false")) return {};
+        return Error{Errc::kInvalid, "the option rewrite is invalid"}.withAdvice(
+            "use true or false, and only for a sink");
     }
 
     Status addTable(const CatalogObject& table)
@@ -151,6 +160,13 @@ private:
 
     Status addSink(const CatalogObject& sink)
     {
+        for (const CatalogObject& other : catalog_.objects) {
+            if (other.kind != ObjectKind::kSink) continue;
+            if (other.schema == sink.schema && other.name == sink.name)
+                job_.replacedStream = other.job.sinkStream;
+            else
+                job_.otherWriters[other.job.sinkStream] = catalog_.titleOf(other);
+        }
         FS_TRY(WrittenOptions options, readOptions(tokensOf(sink.options)));
         std::erase_if(options, [](const WrittenOption& one) { return isJobOption(one.name); });
         if (sink.target.empty())
@@ -178,7 +194,7 @@ std::vector<std::string> tuningFlags()
 
 bool isJobOption(const std::string& name)
 {
-    return name == "partitions" || std::ranges::count(kSqlSettings, name) > 0
+    return name == "partitions" || name == "rewrite" || std::ranges::count(kSqlSettings, name) > 0
            || std::ranges::count(kFlagOptions, name) > 0;
 }
 

@@ -9,9 +9,9 @@ namespace foreshard::catalog {
 
 inline constexpr char kJobDialect[] = "SET dialect = 'postgresql';\n";
 
-// Whether an option of a materialized view or sink belongs to its job, and not to a connector.
 // The flags that a job can change without losing its state.
 std::vector<std::string> tuningFlags();
+// Whether an option of a materialized view or sink belongs to its job, and not to a connector.
 bool isJobOption(const std::string& name);
 std::string jobOptionNames();
 
@@ -28,6 +28,11 @@ struct JobDefinition {
     std::map<std::string, std::string> flags = {};  // of `foreshard run`, without the dashes
     std::uint32_t partitions = 1;
     std::map<std::string, std::uint64_t> streams = {};  // by the tables' names in `sql`
+
+    // Of a sink. The numbers are CatalogJob::sinkStream.
+    bool rewrites = false;
+    std::uint64_t replacedStream = 0;
+    std::map<std::uint64_t, std::string> otherWriters = {};  // with their titles
 };
 
 // kJobDialect, the CREATE statements of the functions that the function needs, and then its own.

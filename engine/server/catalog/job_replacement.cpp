@@ -4,8 +4,6 @@
 #include "engine/job/change/change_planner.h"
 #include "engine/server/catalog/definitions.h"
 
-#include <cstring>
-
 namespace foreshard::catalog {
 namespace {
 
@@ -16,6 +14,13 @@ Result<JobDefinition> definitionLike(const StatementScope& scope, const CatalogO
     object.id = replaced.id;
     return JobDefinition::of(scope.catalog, object, streams.ok() ? streams->get() : nullptr,
                              replaced.job.generation);
+}
+
+bool differOnlyInSpelling(const std::string& a, const std::string& b)
+{
+    return std::ranges::equal(tokensOf(a), tokensOf(b), [](const Token& x, const Token& y) {
+        return x.kind == y.kind && (x.kind == Token::Kind::kWord ? x.is(y.text) : x.sql == y.sql);
+    });
 }
 
 bool differOnlyInTuning(JobDefinition a, JobDefinition b)
@@ -32,8 +37,6 @@ void addVersion(const StatementScope& scope, const CatalogObject* replaced, cons
 {
     JobVersions& versions = object.versions =
         replaced != nullptr ? replaced->versions : JobVersions();
-    std::string statement = "CREATE OR REPLACE";
-    statement += createStatementOf(scope.catalog, object).substr(std::strlen("CREATE"));
     if (!plan.discards && replaced != nullptr && replaced->options == object.options) return;
     const auto now = std::chrono::system_clock::now().time_since_epoch();
     versions.push_back({versions.empty() ? 1 : versions.back().number + 1,
@@ -42,7 +45,7 @@ void addVersion(const StatementScope& scope, const CatalogObject* replaced, cons
                         replaced == nullptr ? "created"
                         : plan.discards     ? "replaced by a new job"
                                             : "other options",
-                        object.job.partitions, std::move(statement)});
+                        object.job.partitions, storedClausesOf(object)});
     if (versions.size() > JobCatalog::kVersionsMax) versions.erase(versions.begin());
 }
 
@@ -54,6 +57,8 @@ Status planJobChange(const StatementScope& scope, const CatalogObject* replaced,
     ChangeFacts facts{.hasJob = replaced != nullptr};
     JobDefinition wanted;
     if (replaced != nullptr) {
+        if (differOnlyInSpelling(replaced->definition, object.definition))
+            object.definition = replaced->definition;
         FS_TRY(const JobDefinition stored, definitionLike(scope, *replaced, *replaced));
         FS_TRY(wanted, definitionLike(scope, *replaced, object));
         facts.isSameQuery = differOnlyInTuning(stored, wanted);

@@ -86,17 +86,22 @@ Status showJobs(const StatementScope& scope, pg::Cursor& cursor)
 {
     FS_TRY(const std::vector<CatalogEntry> states, scope.cluster.jobs(scope.context.mayWait));
     pg::TextRows rows;
-    for (const CatalogObject* const listed : scope.catalog.listed()) {
-        const CatalogObject& object = *listed;
-        if (object.job.generation == 0) continue;
+    const auto add = [&rows](const CatalogEntry& job, std::size_t partitions) {
+        rows.push_back({job.name, job.kind, job.state, std::to_string(partitions),
+                        sql::planner::listText(job.machines), std::to_string(job.records),
+                        std::to_string(job.lagRecords), std::to_string(job.lagMs), job.problem});
+    };
+    for (const CatalogEntry& job : states)
+        if (job.kind == kDeployedKind) add(job, job.machines.size());
+    for (const CatalogObject* const object : scope.catalog.listed()) {
+        if (object->job.generation == 0) continue;
         const auto found =
-            std::ranges::find(states, object.job.generation, &CatalogEntry::generation);
-        const CatalogEntry job =
+            std::ranges::find(states, object->job.generation, &CatalogEntry::generation);
+        CatalogEntry job =
             found != states.end() ? *found : CatalogEntry{.name = {}, .state = "starting"};
-        rows.push_back({scope.catalog.fullName(object), kindText(object), job.state,
-                        std::to_string(object.job.partitions), sql::planner::listText(job.machines),
-                        std::to_string(job.records), std::to_string(job.lagRecords),
-                        std::to_string(job.lagMs), job.problem});
+        job.name = scope.catalog.fullName(*object);
+        job.kind = kindText(*object);
+        add(job, object->job.partitions);
     }
     return setTextRows(cursor,
                        {"name", "kind", "state", "partitions", "machines", "records", "lag_records",
@@ -127,7 +132,7 @@ Status showVersions(StatementReader& in, const StatementScope& scope, pg::Cursor
                        scope.catalog.titleOf(*object) + " has no job, and so no versions",
                        "name a materialized view or a sink");
     pg::TextRows rows;
-    for (const JobVersion& one : object->versions)
+    for (const JobVersion& one : shownVersionsOf(scope.catalog, *object))
         rows.push_back({std::to_string(one.number), isoMoment(one.createdMs), one.actor,
                         one.summary, one.sql});
     return setTextRows(cursor, {"version", "time", "actor", "change", "statement"}, rows);
@@ -168,7 +173,7 @@ Result<std::string> runAlter(StatementReader& in, const StatementScope& scope)
            readObjectOfKind(in, kind, mayBeMissing, scope, true));
     if (!in.accept({"rename", "to"}))
         return sql::planner::refusedAt(in.peek().at, "this change",
-                                       "use RENAME TO, or DROP and CREATE");
+                                       "use RENAME TO, or CREATE OR REPLACE");
     const Token& at = in.peek();
     FS_TRY(const std::string name, in.name());
     FS_TRY_STATUS(in.expectEnd());

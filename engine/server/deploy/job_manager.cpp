@@ -334,6 +334,9 @@ private:
 
     Status cancel(const std::string& client, const Command& command)
     {
+        if (!isRunning() && roster().change.step == GenerationStep::kPreparing)
+            return Error{Errc::kNotFound, "`cluster settings` is changing the job"}.withAdvice(
+                "end that command to cancel its change");
         if (!isRunning() || !createsVersion(task_.shown.action))
             return Error{Errc::kNotFound, "there is nothing to cancel: the job is not changing"};
         if (!command.dryRun) {

@@ -126,8 +126,9 @@ Status tellLeader(const MachineFolder& folder, const Command& command, Nanos pat
     };
     FS_TRY(const std::optional<Status> outcome,
            ask<Status>({}, {{folder.localEndpoint()}}, encode(command), patience, read));
-    return outcome.value_or(
-        Error{Errc::kTimeout, "no leader has accepted the command: see `foreshard cluster status`"});
+    if (outcome) return *outcome;
+    return Error{Errc::kTimeout, "no leader has accepted the command"}.withAdvice(
+        "see `foreshard cluster status`");
 }
 
 Result<ClusterSnapshot> askStatusAt(const std::string& endpoints, const std::string& keys,

@@ -16,7 +16,8 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
 Result<Membership> joinCluster(const MachineFolder& folder, const Token& token, Machine machine,
                                Nanos patience);
 // By way of the `serve` that runs in the folder. An empty `job` is the deployed one. kTimeout.
-Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience, const std::string& job = {});
+Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience,
+                                  const std::string& job = {});
 // Likewise, for a command that may be repeated. Repeats it while the leader answers kBusy.
 Status tellLeader(const MachineFolder& folder, const Command& command, Nanos patience);
 // Of any engine. `endpoints` may be a list; `keys`: a KeyFolder, or empty. kTimeout.

@@ -4,7 +4,7 @@ fs_add_module(server_partition
         folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker.cpp
         partition_resink.cpp worker_advice.cpp worker_channel.cpp worker_processes.cpp
         measured_reread.cpp past_service.cpp worker_losses.cpp worker_node.cpp worker_start.cpp worker_restore.cpp
-        catalog_jobs.cpp defined_policy.cpp hosted_jobs.cpp repairs.cpp statement_service.cpp
+        catalog_jobs.cpp defined_policy.cpp hosted_jobs.cpp repairs.cpp sink_rewrite.cpp statement_service.cpp
         undivided/cluster_news.cpp undivided/edge_folder.cpp undivided/undivided_lead.cpp
     DEPENDS fs_server_deploy fs_server_forecast fs_server_catalog fs_server_config
         fs_server_partition_connectors fs_server_conversion fs_engine_generation fs_engine_cluster_worker

@@ -13,6 +13,7 @@
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/server_trials.h"
+#include "engine/server/partition/sink_rewrite.h"
 
 #include <numeric>
 
@@ -35,13 +36,27 @@ Bytes settingLinesOf(const catalog::JobDefinition& definition, const RunWords& c
 }
 
 // The settings name a job's option as a flag.
+Error asOptionError(Error error)
+{
+    if (!error.message.starts_with("--")) return error;
+    const auto name = error.message.begin() + 2;
+    std::replace(name, std::find(name, error.message.end(), ' '), '-', '_');
+    error.message.replace(0, 2, "the option ");
+    return sql::withState(sql::SqlState::kInvalidParameter, std::move(error));
+}
+
+Result<RunWords> checkedWords(const MachineOptions& machine, const Bytes& settings)
+{
+    Result<RunWords> words = machine.readSettings(settings);
+    if (words.ok()) return words;
+    return asOptionError(words.error().withoutPosition().withAdvice("correct the option"));
+}
+
 Result<EngineHostOptions> checkedOptions(const RunWords& words, const Roster& roster)
 {
     Result<EngineHostOptions> options = partitionedJobOptions(words, roster);
-    if (options.ok() || !options.error().message.starts_with("--")) return options;
-    Error error = options.error();
-    error.message.replace(0, 2, "the option ");
-    return sql::withState(sql::SqlState::kInvalidParameter, std::move(error));
+    if (options.ok()) return options;
+    return asOptionError(options.error());
 }
 
 Status checkSources(const RunWords& words, const StreamSchema& schema, const CatalogJob& job,
@@ -79,26 +94,31 @@ Status dropReplicationSlots(const RunWords& words)
 }  // namespace
 
 Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine,
-                                                   const catalog::JobDefinition& definition,
+                                                   catalog::JobDefinition definition,
                                                    CatalogJob& job)
 {
     FS_TRY(const Membership here, machine.folder.read());
     FS_TRY(const RunWords cluster, machine.readSettings(here.roster.settings));
     const Bytes lines = settingLinesOf(definition, cluster);
-    const Result<RunWords> words = machine.readSettings(machine.writeSettings(lines, {}));
-    if (!words.ok()) return words.error().withoutPosition().withAdvice("correct the option");
+    FS_TRY(const RunWords words, checkedWords(machine, machine.writeSettings(lines, {})));
     const Roster roster = rosterOfJob(here.roster, job);
-    FS_TRY(const EngineHostOptions options, checkedOptions(*words, roster));
+    FS_TRY(const EngineHostOptions options, checkedOptions(words, roster));
     const StreamSchema& schema = options.edge.schema;
-    FS_TRY_STATUS(checkSources(*words, schema, job, here.self.name));
-    FS_TRY_STATUS(checkUnusedSinkFiles(options, roster));
-    ServerAnswers answers = trySinks(roster, options);
+    FS_TRY_STATUS(checkSources(words, schema, job, here.self.name));
+    if (!here.roster.awaitsJob)
+        definition.otherWriters[outputStreamOf(here.roster, 0)] = "the deployed job";
+    FS_TRY(const SinkRewrite rewrite, planSinkRewrite(definition, roster, options));
+    ServerAnswers answers{rewrite.notes, {}};
+    if (rewrite.settingLines.empty()) {
+        FS_TRY_STATUS(checkUnusedSinkFiles(options, roster));
+        answers = trySinks(roster, options);
+    }
     if (!answers.refusals.empty()) return answers.refusals.front();
     for (const SinkUri& sink : sinkSettingsOf(options).sinks)
         if (std::optional<std::string> warning = relativeSinkWarning(sink))
             answers.warnings.push_back(std::move(*warning));
     FS_TRY(const JobDescription description, describeJob(schema));
-    job.settings = machine.writeSettings(lines, description.storedPlan);
+    job.settings = machine.writeSettings(lines + rewrite.settingLines, description.storedPlan);
     if (countShuffles(schema, job.partitions) > 0)
         job.stages = static_cast<std::uint32_t>(description.stages.size() + 1);
     return answers.warnings;
@@ -117,9 +137,8 @@ Status retuneCatalogJob(const MachineOptions& machine, const catalog::JobDefinit
                 formatConfigLine(name, {ConfigValue::Kind::kString, {flag->second}}) + '\n');
     }
     FS_TRY(const Membership here, machine.folder.read());
-    const Result<RunWords> words = machine.readSettings(settings);
-    if (!words.ok()) return words.error().withoutPosition().withAdvice("correct the option");
-    FS_TRY_STATUS(checkedOptions(*words, rosterOfJob(here.roster, job)));
+    FS_TRY(const RunWords words, checkedWords(machine, settings));
+    FS_TRY_STATUS(checkedOptions(words, rosterOfJob(here.roster, job)));
     return {};
 }
 

@@ -8,7 +8,7 @@ namespace foreshard {
 
 // See ClusterCatalog::Host::prepare.
 Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine,
-                                                   const catalog::JobDefinition& definition,
+                                                   catalog::JobDefinition definition,
                                                    CatalogJob& job);
 // Replaces the job's tuning flags by those of the definition.
 Status retuneCatalogJob(const MachineOptions& machine, const catalog::JobDefinition& definition,

@@ -4,6 +4,7 @@
 #include "engine/common/env/real/posix_io.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/job/migration/migration.h"
+#include "engine/server/catalog/definitions.h"
 #include "engine/server/partition/catalog_jobs.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/statement_service.h"
@@ -53,8 +54,8 @@ HostedJobs::HostedJobs(const MachineOptions& options, const Membership& here, co
       forecasts_(forecasts),
       rosterVersion_(here.roster.version),
       set_({here.self.name, options.log, std::bind_front(&HostedJobs::takeCatalog, this),
-            std::bind_front(&catalog::ClusterCatalog::showJobs, &catalog_),
-            forecasts.jobService()}),
+            std::bind_front(&catalog::ClusterCatalog::showJobs, &catalog_), forecasts.jobService(),
+            catalog::shownVersionsOf}),
       catalog_(hostOfCatalog(), here.roster)
 {
     env_.strand.post([this] { tick(); });

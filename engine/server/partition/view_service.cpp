@@ -26,7 +26,12 @@ public:
             const ClusterSnapshot whole = engine.snapshot();
             ClusterSnapshot details =
                 detailsOf(whole, port_.partition, port_.here.roster.partitions);
-            details.source.tables = whole.source.tables;
+            details.state = whole.state;
+            details.wallMs = whole.wallMs;
+            details.failure = whole.failure;
+            details.flow = whole.flow;
+            details.source = whole.source;
+            details.sink.problem = whole.sink.problem;
             return details;
         };
         feed_->start({port_.disk, directory_, status});

@@ -21,6 +21,7 @@
 #include "engine/server/partition/past_service.h"
 #include "engine/server/partition/predecessor.h"
 #include "engine/server/partition/savepoint_service.h"
+#include "engine/server/partition/sink_rewrite.h"
 #include "engine/server/partition/storage_bounds.h"
 #include "engine/server/partition/undivided/cluster_news.h"
 #include "engine/server/partition/undivided/local_log.h"
@@ -165,6 +166,7 @@ private:
                 return makePredecessorSteps(port(), options_)->fenceLogs(random);
             }
             case WorkerStep::kEmptySinks:
+                FS_TRY_STATUS(beginSinkRewrite(port(), options_.edge.schema));
                 return makePredecessorSteps(port(), options_)
                     ->emptySinks(*owner_.hooks.disk->repository());
             case WorkerStep::kChangeSinks:

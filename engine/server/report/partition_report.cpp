@@ -64,6 +64,8 @@ nlohmann::ordered_json partitionsJson(const ClusterSnapshot& snapshot)
 
 std::string partitionLines(const ClusterSnapshot& snapshot)
 {
+    if (snapshot.job.phase == JobPhase::kNoJob)
+        return "no job is deployed: add --job NAME for a job of `ctl jobs`\n";
     if (snapshot.partitions.empty())
         return "no partitions: the job is not divided: see `cluster settings --partitions`\n";
     std::vector<std::vector<std::string>> rows = {{"partition", "machine", "epoch", "state",

@@ -447,9 +447,9 @@ std::string statusPartText(const ClusterSnapshot& s, const std::string& part)
     if (part == "nodes") return nodeLines(s);
     if (part == "partitions") return partitionLines(s);
     if (part == "jobs")
-        return catalogSummary(s).empty() 
-                   ? "no materialized view or sink was created with SQL\n"
-                   : catalogJobLines(s);
+        return (catalogSummary(s).empty() ? "no materialized view or sink was created with SQL\n"
+                                          : catalogJobLines(s))
+               + (s.job.phase > JobPhase::kNoJob ? "`ctl status` shows the deployed job\n" : "");
     if (part == "raft") return raftLines(s);
     if (part == "checkpoints") return checkpointLines(s);
     if (part == "savepoints") return savepointLines(s);

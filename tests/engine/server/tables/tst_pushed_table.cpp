@@ -1,4 +1,5 @@
 // Writers of one table on a stream that loses replies, and stores messages late or not at all.
+#include "engine/common/base/mutant.h"
 #include "engine/server/tables/pushed_table.h"
 
 #include <QTest>
@@ -151,6 +152,32 @@ std::multiset<Bytes> rowsIn(PushedTable& table)
     return rows;
 }
 
+struct CrashedWrites {
+    unsigned failedSeed = 0;    // the first with a partial or missing write
+    std::size_t abandoned = 0;  // seeds that have left an unfinished write in the stream
+};
+
+CrashedWrites crashWriters()
+{
+    CrashedWrites found;
+    for (unsigned seed = 1; seed <= 200; ++seed) {
+        Broker broker{std::mt19937(seed)};
+        const auto reader = tableOn(broker, seed % 2 == 0);
+        const auto crashes = [&]() -> Status {
+            return broker.happens(40) ? Error{Errc::kTimeout, "crashed"} : Status{};
+        };
+        for (std::uint64_t id = 1; id <= 10; ++id) {
+            const auto written = tableOn(broker, seed % 2 == 0)->write(writeOf(id, 7), crashes);
+            const std::multiset<Bytes> rows = rowsIn(*reader);
+            if (rows.size() % 7 != 0
+                || (written.ok() && rows.count(writeOf(id, 1).edits[0].after) != 1))
+                return {seed};
+        }
+        found.abandoned += broker.stored.size() - rowsIn(*reader).size() > 0 ? 1U : 0U;
+    }
+    return found;
+}
+
 }  // namespace
 
 class PushedTableTest : public QObject {
@@ -185,22 +212,18 @@ private Q_SLOTS:
 
     void theRowsOfACrashedWriter_appearTogetherOrNever()
     {
-        std::size_t abandoned = 0;
-        for (unsigned seed = 1; seed <= 200; ++seed) {
-            Broker broker{std::mt19937(seed)};
-            const auto reader = tableOn(broker, seed % 2 == 0);
-            const auto crashes = [&]() -> Status {
-                return broker.happens(40) ? Error{Errc::kTimeout, "crashed"} : Status{};
-            };
-            for (std::uint64_t id = 1; id <= 10; ++id) {
-                const auto written = tableOn(broker, seed % 2 == 0)->write(writeOf(id, 7), crashes);
-                const std::multiset<Bytes> rows = rowsIn(*reader);
-                QVERIFY2(rows.size() % 7 == 0, ("seed " + std::to_string(seed)).c_str());
-                QVERIFY(!written.ok() || rows.count(writeOf(id, 1).edits[0].after) == 1);
-            }
-            abandoned += broker.stored.size() - rowsIn(*reader).size() > 0 ? 1U : 0U;
-        }
-        QVERIFY(abandoned > 100);
+        const CrashedWrites found = crashWriters();
+        QCOMPARE(found.failedSeed, 0U);
+        QVERIFY(found.abandoned > 100);
+    }
+
+    void plantedBug_isFound()
+    {
+        if (!kMutantsBuilt) QSKIP("no planted bugs in this build: ./dev mutants has them");
+        selectMutant(Mutant::kTakeUnfinishedWrite);
+        const CrashedWrites found = crashWriters();
+        selectMutant(Mutant::kNone);
+        QVERIFY(found.failedSeed != 0);
     }
 
     void aCancellation_storesAllRowsOrNone()

@@ -1,0 +1,102 @@
+#include "engine/server/partition/sink_rewrite.h"
+
+#include "engine/cluster/worker/predecessor_steps.h"
+#include "engine/connectors/sink/partition_sink.h"
+#include "engine/job/directory/sink_check.h"
+#include "engine/server/machine/checkpoint_upload.h"
+#include "engine/server/partition/connectors/job_record.h"
+
+#include <set>
+
+namespace foreshard {
+namespace {
+
+constexpr BytesView kRewrittenStreamLine = "\n#rewrites=";
+
+// The first output streams of the jobs whose rows the sink has. Other checks report a sink that
+// cannot be read.
+std::set<std::uint64_t> writersOfSink(const SinkSettings& settings, const SinkUri& sink)
+{
+    PosixDisk disk;
+    std::set<std::uint64_t> streams;
+    const std::uint32_t parts = sink.kind == SinkKind::kFile ? PartitionShare::kCountMax : 1;
+    for (std::uint32_t i = 0; i < parts; ++i) {
+        const Result<std::uint64_t> owner =
+            ownerOfSink(disk, settings, sinkOfPartition(sink, 0, i));
+        if (owner.ok() && *owner != 0)
+            streams.insert(*owner - (partitionStream(0, i) - partitionStream(0, 0)));
+    }
+    return streams;
+}
+
+Status checkMayRewrite(const catalog::JobDefinition& definition, const SinkUri& sink,
+                       const std::set<std::uint64_t>& writers)
+{
+    const auto refusal = [&sink](const std::string& cause, const std::string& advice) {
+        return Error{Errc::kInvalid, "cannot write to " + sink.uri + ": " + cause}.withAdvice(
+            advice);
+    };
+    for (const std::uint64_t stream : writers)
+        if (definition.otherWriters.contains(stream))
+            return refusal(definition.otherWriters.at(stream) + " writes there",
+                           "choose another destination");
+    if (sink.kind == SinkKind::kBroker)
+        return refusal("it has an earlier job's messages, which cannot be taken back",
+                       "choose another topic or subject");
+    if (definition.rewrites) return {};
+    return refusal("it has the rows of an earlier job",
+                   "add the option rewrite = true to replace them, or choose another destination");
+}
+
+}  // namespace
+
+Result<SinkRewrite> planSinkRewrite(const catalog::JobDefinition& definition, const Roster& roster,
+                                    const EngineHostOptions& options)
+{
+    SinkRewrite rewrite;
+    const SinkSettings settings = sinkSettingsOf(options);
+    if (settings.sinks.empty()) return rewrite;
+    const SinkUri& sink = settings.sinks.front();
+    std::set<std::uint64_t> writers = writersOfSink(settings, sink);
+    if (!writers.empty()) FS_TRY_STATUS(checkMayRewrite(definition, sink, writers));
+    // The replaced job may write its first rows before it stops.
+    if (definition.rewrites && definition.replacedStream != 0 && sink.kind != SinkKind::kBroker)
+        writers.insert(definition.replacedStream);
+    if (writers.empty()) return rewrite;
+    for (const std::uint64_t stream : writers)
+        rewrite.settingLines += Bytes(kRewrittenStreamLine) + std::to_string(stream) + '\n';
+    PosixDisk disk;
+    for (std::uint32_t i = 0; i < roster.partitions; ++i) {
+        const SinkUri own = sinkOfPartition(sink, sinkClusterOf(roster), i);
+        if (own.partition != 0) break;  // partition 0 stands for all in a table
+        std::vector<std::uint64_t> streams;
+        for (const std::uint64_t first : writers)
+            streams.push_back(partitionStream(sinkClusterOf(first), i));
+        streams.push_back(partitionStream(sinkClusterOf(roster), i));
+        FS_TRY(const std::string deletions, previewFilling(disk, settings, own, streams));
+        if (!deletions.empty()) rewrite.notes.push_back("the new job " + deletions);
+    }
+    return rewrite;
+}
+
+Status beginSinkRewrite(const WorkerPort& port, const StreamSchema& schema)
+{
+    Bytes streams;
+    const Bytes& settings = port.here.roster.settings;
+    for (std::size_t at = 0; (at = settings.find(kRewrittenStreamLine, at)) != Bytes::npos;) {
+        at += kRewrittenStreamLine.size();
+        streams += settings.substr(at, settings.find('\n', at) + 1 - at);
+    }
+    if (streams.empty() || port.machine.job.empty()) return {};
+    Repository& repository = *port.disk.repository();
+    FS_TRY(const std::vector<std::string> objects, repository.list());
+    if (std::ranges::any_of(objects, isJobRecord)) return {};
+    FS_TRY_STATUS(putAndWait(repository, port.strand, kEarlierStreamsObject,
+                             {SharedBytes(std::move(streams))}));
+    // Without sinks, so that the worker fills this one as an added sink.
+    JobRecord record;
+    record.schema = schema;
+    return writeJobRecord(repository, port.strand, record);
+}
+
+}  // namespace foreshard
