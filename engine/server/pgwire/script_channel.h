@@ -1,6 +1,7 @@
 #pragma once
 // ScriptChannel is the client of a session inside the server: it sends one query, and keeps what
 // the session answers. The session's thread uses it as a Channel; any thread may call the rest.
+#include "engine/common/base/time.h"
 #include "engine/common/model/scaling/statement_result.h"
 #include "engine/server/pgwire/wire.h"
 
