@@ -61,7 +61,8 @@ class TwentyJobs(JobsTest):
                     used["seconds"] += sum(int(task.read_text().split()[0]) / 1e9
                                            for task in path.glob("task/*/schedstat"))
                     used["bytes"] += sum(
-                        1024 * int(line.split()[1]) for line in (path / "status").open()
+                        1024 * int(line.split()[1])
+                        for line in (path / "status").read_text().splitlines()
                         if line.startswith("RssAnon"))
         return used
 

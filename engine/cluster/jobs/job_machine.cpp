@@ -119,7 +119,8 @@ JobMachine::JobMachine(PartitionMachine& machine, const std::string& self, const
       roster_(rosterOfJob(machine.door().roster(), job)),
       host_(job.host),
       traffic_(std::make_unique<Traffic>(machine, roster_.generation)),
-      env_{machine.env().strand, machine.env().disk, *traffic_, machine.env().random},
+      strand_(machine.env().strand),
+      env_{strand_, machine.env().disk, *traffic_, machine.env().random},
       agent_(env_, self, workers, log),
       router_(env_.strand, *traffic_, machine.door(), self, agent_, workers)
 {

@@ -2,6 +2,7 @@
 // JobMachine is one machine's part of a job that a statement has created: an agent, a router and,
 // while the machine leads, a coordinator. These are the deployed job's classes, with their own
 // addresses and their own keys in the control log. Lives on the machine's strand.
+#include "engine/cluster/jobs/aligned_strand.h"
 #include "engine/cluster/jobs/catalog_messages.h"
 #include "engine/cluster/jobs/job_catalog.h"
 #include "engine/cluster/partition/coordinator/coordinator.h"
@@ -36,6 +37,7 @@ public:
 
     // The reprocessing job, which neither follows a drain or cordon nor counts as load.
     bool isPinned() const { return !host_.empty(); }
+    Strand& strand() { return strand_; }
     Agent& agent() { return agent_; }
     ServiceRouter& router() { return router_; }
     // Null unless this machine leads.
@@ -52,6 +54,7 @@ private:
     std::string host_;   // see CatalogJob
     JobLoads ownLoads_;  // of a pinned job
     std::unique_ptr<Traffic> traffic_;
+    AlignedStrand strand_;
     Env env_;
     Agent agent_;
     ServiceRouter router_;

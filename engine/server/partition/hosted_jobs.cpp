@@ -205,7 +205,9 @@ void HostedJobs::run(Job& job, const CatalogJob& settings, const Roster& roster)
     if (isStopping_) return;
     JobMachine& machine = set_.add(settings, job.workers, job.options.log);
     job.machine = &machine;
-    job.repairs = std::make_unique<Repairs>(env_, machine.agent(), job.options, roster);
+    job.repairs =
+        std::make_unique<Repairs>(Env{machine.strand(), env_.disk, env_.network, env_.random},
+                                  machine.agent(), job.options, roster);
     job.repairs->driver.start();
     job.workers.reportTo(machine.agent(), std::bind_front(&ServiceRouter::route, &machine.router()),
                          job.repairs->driver);

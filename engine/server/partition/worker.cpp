@@ -1,5 +1,6 @@
 #include "engine/server/partition/worker.h"
 
+#include "engine/cluster/jobs/job_catalog.h"
 #include "engine/cluster/partition/coordinator/summary_pace.h"
 #include "engine/cluster/partition/coordinator/worker_summary.h"
 #include "engine/common/env/real/crash_handler.h"
@@ -43,6 +44,7 @@ namespace {
 constexpr std::size_t kParserThreadsMax = 4;
 constexpr Nanos kPredecessorExitsWithin = 2s;
 constexpr Nanos kGuestsStartWithin = 3s;
+constexpr Nanos kIdleSummaryEvery = 1s;
 
 // Diverts what the engine sends to its clients.
 class RelayNetwork final : public Network {
@@ -367,9 +369,18 @@ private:
         if (std::exchange(lastLosses_, losses.body) != losses.body || engine == nullptr)
             outbox_.sendNow(losses);
         outbox_.sendNow({WorkerMessage::Kind::kSummary, {}, encode(summary)});
-        reporter_.postAfter(
-            start_.state().isGuest() ? Agent::kSummaryEvery : nextSummaryIn(summary),
-            [this] { report(); });
+        reporter_.postAfter(pauseAfter(summary), [this] { report(); });
+    }
+
+    // A machine may have many idle jobs of the catalog.
+    Nanos pauseAfter(const ClusterSnapshot& summary)
+    {
+        if (start_.state().isGuest()) return Agent::kSummaryEvery;
+        const PartitionSnapshot& row = summary.partitions.front();
+        const bool isIdle = !machine_.job.empty() && machine_.job != kReprocessingJob
+                            && row.state == PartitionState::kRunning && row.lagRecords == 0
+                            && summary.recordsPerSecond == 0;
+        return std::max(nextSummaryIn(summary), isIdle ? kIdleSummaryEvery : Nanos{0});
     }
 
     ClusterSnapshot summaryOf(EngineHost& engine)
