@@ -260,6 +260,16 @@ class Catalog(CatalogTest):
         self.assertNotIn("restarting", self.read("foreshard-cluster/m0.log"))
         changes.close()
 
+    def test_a_cluster_that_began_with_a_job_gets_an_operator(self):
+        self.append("in.csv", "n", "3")
+        self.call("cluster", "down")
+        shutil.rmtree(self.cluster)
+        self.printed = self.call(
+            "cluster", "up", "--machines", 1, "--pg-listen", f"127.0.0.1:{self.http_port}",
+            "--query", f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');"
+            "CREATE MATERIALIZED VIEW deployed AS SELECT n FROM i").stdout
+        self.assertEqual(self.psql("CREATE TABLE t AS SELECT 4 AS n; TABLE t"), "4\n")
+
     def test_a_replacement_with_the_same_query_keeps_the_job(self):
         create = "CREATE OR REPLACE MATERIALIZED VIEW total {} AS SELECT sum(n) {} FROM t"
         self.rows("CREATE TABLE t (n int); INSERT INTO t VALUES (7);" + create.format("", "")

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/common/base/hex.h"
+#include "engine/common/env/real/environment.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/common/env/real/private_file.h"
 #include "engine/server/deploy/task_folder.h"
@@ -90,7 +91,9 @@ private:
     Status addClientFlags(std::vector<std::string>& command)
     {
         std::string address = controls_.pgListen;
-        if (stored_.roster.awaitsJob || !controls_.httpListen.empty()
+        const bool lacksLogin =
+            !address.empty() && environmentValue("FORESHARD_PG_PASSWORD").empty();
+        if (stored_.roster.awaitsJob || !controls_.httpListen.empty() || lacksLogin
             || LocalLogin::read(folder_)) {
             FS_TRY(login_, LocalLogin::prepare(folder_, address));
             address = login_.address;

@@ -1,6 +1,6 @@
 #pragma once
-// The operator's login of a local cluster that was created without a job, and the address at which
-// its first machine accepts PostgreSQL clients.
+// The operator's login of a local cluster without a job or without another login, and the address
+// at which its first machine accepts PostgreSQL clients.
 #include "engine/server/local_cluster/local_folder.h"
 #include "engine/server/local_cluster/reserved_port.h"
 
