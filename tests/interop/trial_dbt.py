@@ -58,8 +58,10 @@ class Dbt(ProgramTest):
                               f"postgresql://{user}:{password}@127.0.0.1:{port}/postgres")
 
     def dbt(self, *arguments, targets=("postgres", "foreshard")):
-        program = python_with_clients("dbt-requirements.txt").with_name("dbt")
-        return [self.output_of(program, *arguments, "--target", target) for target in targets][-1]
+        # The environment has been renamed, so the first line of its script `dbt` is wrong.
+        program = [python_with_clients("dbt-requirements.txt"), "-c",
+                   "from dbt.cli.main import cli; cli(prog_name='dbt')"]
+        return [self.output_of(*program, *arguments, "--target", target) for target in targets][-1]
 
     def assert_same(self):
         def rows(target):

@@ -264,10 +264,10 @@ class Catalog(CatalogTest):
         self.append("in.csv", "n", "3")
         self.call("cluster", "down")
         shutil.rmtree(self.cluster)
-        self.printed = self.call(
-            "cluster", "up", "--machines", 1, "--pg-listen", f"127.0.0.1:{self.http_port}",
-            "--query", f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');"
-            "CREATE MATERIALIZED VIEW deployed AS SELECT n FROM i").stdout
+        self.append("job.sql", f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');",
+                    "CREATE MATERIALIZED VIEW deployed AS SELECT n FROM i")
+        self.printed = self.call("cluster", "up", "--machines", 1, "--sql", "job.sql",
+                                 "--pg-listen", f"127.0.0.1:{self.http_port}").stdout
         self.assertEqual(self.psql("CREATE TABLE t AS SELECT 4 AS n; TABLE t"), "4\n")
 
     def test_a_replacement_with_the_same_query_keeps_the_job(self):
@@ -291,6 +291,15 @@ class Catalog(CatalogTest):
         self.rows("DROP VIEW reader;" + create.format("", "+ 1"))
         self.assertIn("has a new job", notices[-1])
         self.assertEqual(self.rows("TABLE total"), [(9,)])
+
+    def test_a_session_reads_its_writes_through_two_shuffles(self):
+        self.rows("CREATE TABLE t (n int); CREATE MATERIALIZED VIEW v WITH (partitions = 3) AS "
+                  "SELECT sum(c) FROM (SELECT n % 7, count(*) AS c FROM t GROUP BY 1) AS g")
+        notices = []
+        self.db.add_notice_handler(lambda notice: notices.append(notice.message_primary))
+        for writes in range(1, 11):
+            self.rows("INSERT INTO t SELECT generate_series(1, 20)")
+            self.assertEqual(self.rows("TABLE v"), [(20 * writes,)], notices)
 
     def test_a_job_returns_to_an_earlier_version(self):
         create = "CREATE OR REPLACE MATERIALIZED VIEW total {} AS SELECT sum(n) {} FROM t"

@@ -253,8 +253,10 @@ private:
         std::vector<std::uint64_t> messages = job.backfill;
         for (std::size_t i = 0; i < messages.size(); ++i)
             messages[i] = std::max(messages[i], transaction_.writtenTotal(job.streams[i]));
-        FS_TRY_STATUS(open.job->await(open.shape, messages, open.mayWait)
-                          .during(title + " has not caught up"));
+        FS_TRY(const bool hasWrites, open.job->await(open.shape, messages, open.mayWait)
+                                         .during(title + " has not caught up"));
+        if (!hasWrites)
+            notices_.insert(title + " may lack the newest writes: its partitions are still busy");
         return open;
     }
 

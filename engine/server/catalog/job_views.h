@@ -13,11 +13,14 @@ public:
     }
 
     ViewReplicas& replicas() { return replicas_; }
-    // Returns when the copy has the results of so many messages of each source table.
-    Status await(const sql::Output& view, const std::vector<std::uint64_t>& messages,
-                 const MayWait& mayWait);
+    // Returns when the copy has the results of so many messages of each source table. False: other
+    // input has kept the job's shuffles busy, so that is not certain.
+    Result<bool> await(const sql::Output& view, const std::vector<std::uint64_t>& messages,
+                       const MayWait& mayWait);
 
 private:
+    Result<bool> awaitShuffles(std::vector<ClusterSnapshot> partitions, const MayWait& mayWait);
+
     std::mutex mutex_;                   // guards copied_
     std::vector<std::uint64_t> copied_;  // by source table
     ViewReplicas replicas_;
