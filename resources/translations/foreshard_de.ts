@@ -2208,6 +2208,7 @@
     <message><source>Function</source><translation>Funktion</translation></message>
     <message><source>Secret</source><translation>Secret</translation></message>
     <message><source>Reprocessing</source><translation>Neuverarbeitung</translation></message>
+    <message><source>Job</source><translation>Job</translation></message>
     <message><source>Failing</source><translation>Schlägt fehl</translation></message>
     <message><source>Problem</source><translation>Problem</translation></message>
     <message><source>Jobs and objects</source><translation>Jobs und Objekte</translation></message>

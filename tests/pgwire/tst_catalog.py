@@ -1,11 +1,13 @@
 """CREATE, ALTER and DROP in a cluster, and the jobs that they start and stop."""
 import contextlib
 import json
+import os
 import re
 import shutil
 import sqlite3
 import time
 import unittest
+import unittest.mock
 
 import psycopg
 from brokers import NatsClient
@@ -266,6 +268,7 @@ class Catalog(CatalogTest):
         shutil.rmtree(self.cluster)
         self.append("job.sql", f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');",
                     "CREATE MATERIALIZED VIEW deployed AS SELECT n FROM i")
+        self.enterContext(unittest.mock.patch.dict(os.environ, FORESHARD_PG_PASSWORD=""))
         self.printed = self.call("cluster", "up", "--machines", 1, "--sql", "job.sql",
                                  "--pg-listen", f"127.0.0.1:{self.http_port}").stdout
         self.assertEqual(self.psql("CREATE TABLE t AS SELECT 4 AS n; TABLE t"), "4\n")
@@ -334,14 +337,14 @@ class Catalog(CatalogTest):
         for read, place in [
                 (in_table, f"connector = 'sqlite', path = '{self.folder}/out.db', table = 'copy'"),
                 (in_files, f"path = '{self.folder}/out.jsonl'")]:
-            create = f"CREATE OR REPLACE SINK {{}} WITH ({place}{{}}) AS SELECT n * {{}} AS n FROM t"
+            create = f"CREATE OR REPLACE SINK {{}} WITH ({place}{{}}) AS SELECT n * {{}} n FROM t"
             self.rows(create.format("s", ", partitions = 2", 1))
             self.wait_for(lambda: read() == list(range(1, 21)))
             self.assertIn("rewrite = true", self.assert_fails("42000", create.format("s", "", 2)))
             self.assertIn('sink "s" writes there', self.assert_fails(
                 "42000", create.format("other", ", rewrite = true", 2)))
-            for factor, partitions in (2, 1), (3, 3):
-                self.rows(create.format("s", f", rewrite = true, partitions = {partitions}", factor))
+            for factor, count in (2, 1), (3, 3):
+                self.rows(create.format("s", f", rewrite = true, partitions = {count}", factor))
                 self.wait_for(lambda: read() == [n * factor for n in range(1, 21)])
             self.rows("DROP SINK s;" + create.format("other", ", rewrite = true", 4))
             self.wait_for(lambda: read() == [n * 4 for n in range(1, 21)])

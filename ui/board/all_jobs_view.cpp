@@ -4,6 +4,7 @@
 #include "ui/bridge/partition_texts.h"
 
 #include <QLabel>
+#include <QStandardItemModel>
 #include <QVBoxLayout>
 
 namespace foreshard::ui {
@@ -67,6 +68,24 @@ AllJobsView::AllJobsView(EngineBridge& bridge, const Theme& theme, QWidget* pare
 AllJobsView::~AllJobsView()
 {
     if (board_) board_->disconnect(this);
+}
+
+std::unique_ptr<QAbstractItemModel> AllJobsView::partitionRows() const
+{
+    auto rows = std::make_unique<QStandardItemModel>();
+    rows->setHorizontalHeaderLabels({QObject::tr("Job"), QObject::tr("Partition"),
+                                     QObject::tr("Machine"), QObject::tr("State")});
+    if (!bridge_.newest()) return rows;
+    const ClusterSnapshot picture = allJobsPicture(*bridge_.newest());
+    for (const PartitionSnapshot& row : picture.partitions) {
+        const JobPartition own = jobPartitionOf(picture, row.id).value_or(JobPartition{{}, row.id});
+        QList<QStandardItem*> cells;
+        for (const std::string& text :
+             {own.job, std::to_string(own.partition), row.owner, std::string(nameOf(row.state))})
+            cells.append(new QStandardItem(QString::fromStdString(text)));
+        rows->appendRow(cells);
+    }
+    return rows;
 }
 
 void AllJobsView::showEvent(QShowEvent* event)

@@ -3,6 +3,7 @@
 // only.
 #include "ui/board/shard_board.h"
 
+class QAbstractItemModel;
 class QLabel;
 
 namespace foreshard::ui {
@@ -18,6 +19,8 @@ public:
 
     // Null until the view is shown with a catalog.
     ShardBoard* board() const { return board_.get(); }
+    // For saving the page as a table.
+    std::unique_ptr<QAbstractItemModel> partitionRows() const;
 
 protected:
     void showEvent(QShowEvent* event) override;

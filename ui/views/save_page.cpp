@@ -1,6 +1,7 @@
 #include "ui/views/save_page.h"
 
 #include "engine/common/model/spreadsheet_text.h"
+#include "ui/board/all_jobs_view.h"
 #include "ui/board/board_view.h"
 #include "ui/heatmap/heatmap_view.h"
 #include "ui/theme/formatting.h"
@@ -101,6 +102,8 @@ Status savePage(QWidget& page, const QString& path)
         shards->setFollowing(false);
         return write(path, csvOf(*shards));
     }
+    if (const auto* jobs = qobject_cast<AllJobsView*>(&page))
+        return write(path, csvOf(*jobs->partitionRows()));
     if (auto* timeline = qobject_cast<TimelineView*>(&page))
         return write(path, csvOf(timeline->checkpointRows()));
     const QTableView* table = tableOf(page);

@@ -185,7 +185,7 @@ private:
         if (!cluster_.hasDeployedJob()) return kNoViews;
         if (!usesCatalog) return deployed_.views(mayWait);
         const auto until = std::chrono::steady_clock::now() + (skipsDeployed_ ? 0s : kDeployedWait);
-        const Result<ViewList> views = deployed_.views([until]() -> Status {
+        Result<ViewList> views = deployed_.views([until]() -> Status {
             return std::chrono::steady_clock::now() < until ? Status{} : Error{Errc::kTimeout, {}};
         });
         skipsDeployed_ = !views.ok();

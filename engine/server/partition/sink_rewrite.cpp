@@ -70,6 +70,7 @@ Result<SinkRewrite> planSinkRewrite(const catalog::JobDefinition& definition, co
         const SinkUri own = sinkOfPartition(sink, sinkClusterOf(roster), i);
         if (own.partition != 0) break;  // partition 0 stands for all in a table
         std::vector<std::uint64_t> streams;
+        streams.reserve(writers.size() + 1);
         for (const std::uint64_t first : writers)
             streams.push_back(partitionStream(sinkClusterOf(first), i));
         streams.push_back(partitionStream(sinkClusterOf(roster), i));
