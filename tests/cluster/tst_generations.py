@@ -154,8 +154,7 @@ class Reprocessing(GenerationTest):
         def listed():
             done = self.machines[0].ctl("--json", "jobs", check=False)
             return done.returncode == 0 and jobs == tuple(
-                (one["name"], one["state"], one["machines"])
-                for one in json.loads(done.stdout)["jobs"])
+                (one["name"], one["machines"]) for one in json.loads(done.stdout)["jobs"])
         self.wait_for(listed)
 
     def test_the_new_job_runs_in_the_cluster_and_ends_with_its_command(self):
@@ -165,12 +164,15 @@ class Reprocessing(GenerationTest):
                 for i = 1, 1000000 do n = (n * 7 + i) % 1009 end return n $$;
             SELECT sum(slow(total)) FROM t""")
         command = self.start_change(None, "--config", never_caught_up, "--reprocess")
-        reprocessing = ("foreshard.reprocessing", "running", ["m0", "m0"])
+        reprocessing = ("foreshard.reprocessing", ["m0", "m0"])
         self.await_listed(reprocessing)
         self.assertIn("cannot be changed", self.machines[0].ctl(
             "--job", reprocessing[0], "policy", "fixed:77", check=False).stderr)
         self.machines[0].end()
+        starts = self.machines[0].said().count("reprocessing: partition 1: partition=1")
         self.machines[0].start()
+        self.wait_for(lambda: self.machines[0].said().count(
+            "reprocessing: partition 1: partition=1") > starts)
         self.await_listed(reprocessing)
         command.kill()
         self.await_listed()

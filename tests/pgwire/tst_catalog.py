@@ -332,8 +332,9 @@ class Catalog(CatalogTest):
                     return sorted(n for n, in db.execute("SELECT n FROM copy"))
 
         def in_files():
-            return sorted(json.loads(line)["n"] for path in self.folder.glob("out.p*.jsonl")
-                          for line in path.read_text().splitlines(True) if line.endswith("\n"))
+            with contextlib.suppress(FileNotFoundError):
+                return sorted(json.loads(line)["n"] for path in self.folder.glob("out.p*.jsonl")
+                              for line in path.read_text().splitlines(True) if line[-1] == "\n")
         for read, place in [
                 (in_table, f"connector = 'sqlite', path = '{self.folder}/out.db', table = 'copy'"),
                 (in_files, f"path = '{self.folder}/out.jsonl'")]:

@@ -154,7 +154,8 @@ void addMachineFaults(const ClusterSnapshot& status, Symptoms& all)
 void addStoppedJobs(const ClusterSnapshot& status, Symptoms& all)
 {
     const auto isDown = [](const CatalogEntry& one) {
-        return one.hasJob() && (!one.runs() || !one.problem.empty());
+        // A change reports the problems of its own job.
+        return one.hasJob() && one.kind != "reprocessing" && (!one.runs() || !one.problem.empty());
     };
     const auto first = std::ranges::find_if(status.catalog, isDown);
     if (first == status.catalog.end()) return;
