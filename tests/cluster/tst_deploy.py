@@ -1,6 +1,7 @@
 """A client deploys, rolls back, rescales and stops a cluster's job over its connection."""
 import collections
 import contextlib
+import fcntl
 import json
 import os
 import pathlib
@@ -342,6 +343,9 @@ class Deploy(ProgramTest):
 
     def serve(self, *flags):
         self.kill("m0")
+        # Under load, the killed process keeps its lock for longer than its successor waits.
+        with open(self.cluster / "m0/LOCK") as lock:
+            fcntl.flock(lock, fcntl.LOCK_SH)
         machine = self.enterContext(subprocess.Popen([PROGRAM, "serve", "--data", "c/m0", *flags],
                                                      cwd=self.folder, stderr=subprocess.DEVNULL))
         self.addCleanup(machine.terminate)
