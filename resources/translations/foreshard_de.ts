@@ -2231,7 +2231,7 @@
     <message><source>Statement %1 failed. %2</source><translation>Anweisung %1 ist fehlgeschlagen. %2</translation></message>
     <message><source>Run the statements on the cluster</source><translation>Die Anweisungen auf dem Cluster ausführen</translation></message>
     <message><source>Run</source><translation>Ausführen</translation></message>
-    <message><source>They delete objects or rows for good.</source><translation>Sie löschen Objekte oder Zeilen endgültig.</translation></message>
+    <message><source>They permanently delete objects or rows.</source><translation>Sie löschen Objekte oder Zeilen endgültig.</translation></message>
     <message><source>The statements are running…</source><translation>Die Anweisungen laufen…</translation></message>
     <message><source>Done.</source><translation>Fertig.</translation></message>
     <message><source>On the cluster's catalog</source><translation>Auf dem Katalog des Clusters</translation></message>

@@ -37,11 +37,11 @@ PageStack::PageStack(EngineBridge& bridge, const Theme& theme, QWidget* parent)
     layers->addWidget(dim, 0, 0);
     const auto followJob = [this, noJob, &bridge] {
         const bool hasNoJob = clusterJobOf(bridge).phase == JobPhase::kNoJob;
-        // The catalog's jobs take the place of the empty overview.
-        if (hasNoJob && hasCatalog(bridge) && currentView().name == QStringLiteral("overview"))
-            showView(QStringLiteral("jobs"));
-        if (hasNoJob && hasCatalog(bridge) && currentView().name == QStringLiteral("board"))
-            showView(QStringLiteral("all-jobs"));
+        // The catalog's tab takes the place of the page's other tabs, whose panel would cover it.
+        if (hasNoJob && hasCatalog(bridge) && currentView().place != ViewPlace::kTabWithCatalog) {
+            for (const auto& view : currentPage().views)
+                if (view.place == ViewPlace::kTabWithCatalog) showView(view.name);
+        }
         const bool lacksJob = hasNoJob && currentPage().name != QStringLiteral("cluster")
                               && currentView().place != ViewPlace::kTabWithCatalog;
         noJob->showCatalog(hasCatalog(bridge));

@@ -89,7 +89,7 @@ std::optional<Change> changeOfStatements(const QString& sql)
     return Change{
         .title = QObject::tr("Run the statements on the cluster"),
         .verb = QObject::tr("Run"),
-        .warning = destroys ? QObject::tr("They delete objects or rows for good.") : QString()};
+        .warning = destroys ? QObject::tr("They permanently delete objects or rows.") : QString()};
 }
 
 PreparedQuery statementsOnCluster(const QString& sql, const AskEngine& cluster)

@@ -119,13 +119,18 @@ private Q_SLOTS:
         runInWorkbench(rig, "SELECT 1;\nSELECT missing FROM t");
         QVERIFY(rig.says("Statement 2 failed. Line 2:"));
         runInWorkbench(rig, "DROP TABLE t CASCADE");
-        QVERIFY(rig.says("for good"));
+        QVERIFY(rig.says("permanently delete"));
         QVERIFY(rig.press("Cancel"));
         runInWorkbench(rig, "TABLE t");
         QVERIFY(rig.says("Result rows: 2."));
 
         rig.click(cluster);
-        rig.console->entries().find(cluster)->view->showView(QStringLiteral("all-jobs"));
+        // Without a deployed job, another tab must not hide the catalog's.
+        const auto& window = rig.console->entries().find(cluster)->view;
+        window->showView(QStringLiteral("versions"));
+        QCOMPARE(window->currentView(), QStringLiteral("jobs"));
+        window->showView(QStringLiteral("heatmap"));
+        QCOMPARE(window->currentView(), QStringLiteral("all-jobs"));
         const auto machinesOf = [&](std::size_t object) {
             const CatalogEntry entry = rig.bridge(cluster).newest()->catalog.at(object);
             return entry.state == "running" ? entry.machines : std::vector<std::string>();
