@@ -9,6 +9,7 @@ option(FORESHARD_BUILD_TESTS "Build the tests" ON)
 option(FORESHARD_MUTANTS "Build with planted bugs that can be switched on, to test the checkers" OFF)
 option(FORESHARD_PRECOMPILE "Precompile the headers that most files read" OFF)
 option(FORESHARD_DEFER_LIBRARIES "Load the client libraries at their first use" OFF)
+option(FORESHARD_QUICK_BUILD "Optimise less, to shorten a first build" OFF)
 option(FORESHARD_UNITY "Compile several sources of a library as one unit" OFF)
 # A new warning of a compiler that CI does not use must not stop a user's first build.
 set(FORESHARD_CHECKED_COMPILER OFF)

@@ -23,7 +23,7 @@ if(TARGET Qt6::Core)
 endif()
 if(TARGET Qt6::Widgets)
     fs_precompile(widgets HEADERS <QtCore> <QApplication> <QBoxLayout> <QKeyEvent> <QLabel> <QPainter>
-        <QTableView> <engine/common/model/command.h> <engine/common/model/snapshot.h> DEPENDS fs_qt_common Qt6::Widgets)
+        <QTableView> <engine/common/model/command.h> <engine/common/model/status/snapshot.h> DEPENDS fs_qt_common Qt6::Widgets)
 endif()
 
 # Sets `result` to the set for a target; to nothing when there is none.
@@ -52,6 +52,9 @@ check_cxx_compiler_flag(-munroll-only-small-loops FORESHARD_HAS_SMALL_UNROLL)
 
 fs_compiled_targets(${CMAKE_SOURCE_DIR} FORESHARD_TARGETS)
 foreach(target IN LISTS FORESHARD_TARGETS)
+    if(FORESHARD_QUICK_BUILD)
+        fs_optimise_less(${target})
+    endif()
     fs_precompiled_for(${target} headers)
     if(headers)
         target_precompile_headers(${target} REUSE_FROM fs_precompiled_${headers})

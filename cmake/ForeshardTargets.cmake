@@ -23,15 +23,25 @@ macro(fs_compile_quickly)
         $<$<AND:$<CONFIG:RelWithDebInfo>,$<CXX_COMPILER_ID:GNU>>:-Wno-maybe-uninitialized>)
 endmacro()
 
+# The same for a target with per-record work, under FORESHARD_QUICK_BUILD. The other targets keep their
+# command lines, so that a later full build does not compile them again.
+function(fs_optimise_less target)
+    get_target_property(options ${target} COMPILE_OPTIONS)
+    if(NOT options MATCHES "-Og" AND NOT target STREQUAL "fs_engine_base")
+        target_compile_options(${target} PRIVATE -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+    endif()
+endfunction()
+
 # Runs moc on the headers of this folder that have Q_OBJECT. Unlike AUTOMOC, it does not have moc
 # parse everything that they include, which takes a minute for the console.
 function(fs_add_mocs target)
-    file(GLOB headers RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.h)
+    file(GLOB_RECURSE headers RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.h)
     set(includes "")
     foreach(name IN LISTS headers)
         set(header ${CMAKE_CURRENT_SOURCE_DIR}/${name})
         file(STRINGS ${header} found REGEX "^ *Q_OBJECT")
         if(found)
+            get_filename_component(name ${name} NAME)
             add_custom_command(OUTPUT ${name}.moc DEPENDS ${header} VERBATIM
                 COMMAND Qt6::moc -DQT_NO_KEYWORDS ${header} -o ${name}.moc)
             target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${name}.moc)
@@ -96,11 +106,11 @@ function(fs_add_test name)
 endfunction()
 
 # fs_add_python_tests([INTERPRETER])
-# Every tst_*.py of this folder, with the real program and the shared helper modules.
+# Every tst_*.py of this folder and below it, with the real program and the shared helper modules.
 function(fs_add_python_tests)
     set(python ${ARGN} python3)
     list(GET python 0 python)
-    file(GLOB scripts CONFIGURE_DEPENDS tst_*.py)
+    file(GLOB_RECURSE scripts CONFIGURE_DEPENDS tst_*.py)
     set(helpers ${PROJECT_SOURCE_DIR}/tests/operators:${PROJECT_SOURCE_DIR}/tests/connectors)
     string(APPEND helpers :${PROJECT_SOURCE_DIR}/tests/cluster:${PROJECT_SOURCE_DIR}/tests/interop)
     foreach(script IN LISTS scripts)

@@ -60,6 +60,16 @@ if [[ " ${names[*]} " == *" foreshard "* ]]; then
         --data "$data/engine" --until-end
     foreshard rebuild --data "$data/engine" | cmp - "$data/in.csv" || fail "rebuild differs"
     foreshard results --data "$data/engine" --format csv
+
+    echo "==> the README's example"
+    apt-get install -y --no-install-recommends nats-server
+    # The last blocks read the result and stop the cluster. The job may need a moment.
+    # shellcheck disable=SC2016
+    script=$(sed -n '/^```sh$/,/^```$/{/^```/d;s/^foreshard results$/sleep 5; & >\/dev\/fd\/3/;p}' "$root/README.md")
+    printed=$(TMPDIR=$data bash -e -c "$script" 3>&1 >&2) || fail "the README's example failed"
+    # shellcheck disable=SC2016
+    [[ $printed == "$(sed -n '/^```text$/,/^```$/{/^```/d;p}' "$root/README.md")" ]] \
+        || fail "the README's example printed: $printed"
 fi
 
 echo "==> removing"

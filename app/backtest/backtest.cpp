@@ -2,7 +2,7 @@
 
 #include "app/backtest/input_arrivals.h"
 #include "app/backtest/warning_report.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/model/scaling/autoscale_text.h"
 #include "engine/server/report/text_line.h"
 

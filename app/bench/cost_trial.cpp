@@ -1,6 +1,6 @@
 #include "app/bench/cost_trial.h"
 
-#include "engine/common/model/record_cost.h"
+#include "engine/common/model/rows/record_cost.h"
 #include "engine/query/operator/cost_meter.h"
 #include "engine/connectors/source/source.h"
 

@@ -3,7 +3,7 @@
 // read as `run` reads them, cost what their value says, and are costed by what was measured of
 // those in front of them.
 #include "engine/common/env/env.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/forecast/predict/training/forecast_goals.h"
 
 namespace foreshard {

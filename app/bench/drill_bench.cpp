@@ -2,7 +2,7 @@
 
 #include "app/bench/bundled_model.h"
 #include "engine/common/base/split_mix.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/model/policy_text.h"
 #include "engine/server/report/text_line.h"
 #include "engine/simulation/rehearsal.h"

@@ -5,7 +5,7 @@
 #include "app/bench/meter.h"
 #include "engine/server/host/run_options.h"
 #include "engine/common/base/result.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "engine/connectors/source/source.h"
 
 #include <cstdint>

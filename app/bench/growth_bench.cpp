@@ -1,7 +1,7 @@
 #include "app/bench/growth_bench.h"
 
 #include "app/bench/child_command.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/server/report/text_line.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 #include "app/bench/source_trial.h"
-#include "engine/connectors/broker/kafka_client.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
 
 #include <librdkafka/rdkafka_mock.h>
 

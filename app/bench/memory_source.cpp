@@ -1,7 +1,7 @@
 #include "app/bench/memory_source.h"
 
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/model/record_gather.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/model/rows/record_gather.h"
 
 #include <array>
 #include <utility>

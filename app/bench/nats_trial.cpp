@@ -1,6 +1,6 @@
 #include "app/bench/source_trial.h"
-#include "engine/connectors/broker/nats_client.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/connectors/broker/nats/nats_client.h"
+#include "engine/common/env/real/files/posix_disk.h"
 
 #include <csignal>
 #include <cstdlib>

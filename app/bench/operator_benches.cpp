@@ -154,7 +154,7 @@ Status benchEachOperator(Bench& bench)
 
 Status benchOperatorMemory(Bench& bench)
 {
-    // docs/reference/operators/overview.md
+    // docs/appendix/flag-jobs/overview.md
     constexpr std::uint64_t kBytesEach = 400;
     constexpr std::uint64_t kBytesOfEngine = 500'000'000;
     const std::uint64_t count = 5 * bench.options.records;

@@ -7,7 +7,7 @@
 #include "engine/common/base/split_mix.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/view/load_tracker.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/connectors/source/warped_source.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "app/bench/raft_bench.h"
 
 #include "engine/storage/consensus/raft_member.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/env/zmq/zmq_network.h"

@@ -2,7 +2,7 @@
 
 #include "app/bench/bundled_model.h"
 #include "engine/server/report/text_line.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/forecast/predict/training/predict_commands.h"
 #include "engine/forecast/predict/training/tick_generator.h"
 #include "engine/simulation/rehearsal.h"

@@ -1,6 +1,6 @@
 #include "app/bench/source_trial.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 
 #include <algorithm>
 #include <charconv>

@@ -3,8 +3,8 @@
 #include "engine/common/base/check.h"
 #include "engine/common/base/ids.h"
 #include "engine/common/base/split_mix.h"
-#include "engine/common/model/record_cost.h"
-#include "engine/common/model/work_cost.h"
+#include "engine/common/model/rows/record_cost.h"
+#include "engine/common/model/job/work_cost.h"
 #include "engine/dataflow/sharding/sharder.h"
 #include "engine/connectors/source/synth.h"
 

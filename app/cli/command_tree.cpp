@@ -65,12 +65,16 @@ OptionPage optionPage(const CLI::Option& option)
 
 class HelpFormatter final : public CLI::FormatterBase {
 public:
-    std::string make_help(const CLI::App* app, std::string path, CLI::AppFormatMode) const override
+    std::string make_help(const CLI::App* app, std::string path,
+                          CLI::AppFormatMode mode) const override
     {
         CommandPage page = commandPage(*app);
         if (app->get_parent() != nullptr && app->get_help_ptr() != nullptr)
             page.options.insert(page.options.begin(), optionPage(*app->get_help_ptr()));
-        return helpText(page, path, helpGroupsOf(page.name)) + '\n' + app->get_footer() + '\n';
+        const std::string text = mode == CLI::AppFormatMode::All
+                                     ? helpText(page, path, helpGroupsOf(page.name))
+                                     : briefHelpText(page, path, briefHelpGroupsOf(page.name));
+        return text + '\n' + app->get_footer() + '\n';
     }
 };
 
@@ -82,7 +86,8 @@ CommandPage commandPage(const CLI::App& app)
     page.name = app.get_name();
     page.help = app.get_description();
     for (const CLI::Option* option : app.get_options()) {
-        const bool repeated = app.get_parent() != nullptr && option == app.get_help_ptr();
+        const bool isHelp = option == app.get_help_ptr() || option == app.get_help_all_ptr();
+        const bool repeated = app.get_parent() != nullptr && isHelp;
         if (option->get_group().empty() || repeated) continue;
         (option->nonpositional() ? page.options : page.arguments).push_back(optionPage(*option));
     }
@@ -93,6 +98,18 @@ CommandPage commandPage(const CLI::App& app)
     for (const CLI::App* command : app.get_subcommands([](const CLI::App*) { return true; }))
         if (!command->get_group().empty()) page.commands.push_back(commandPage(*command));
     return page;
+}
+
+std::string olderSpellingOf(const std::string& current)
+{
+    return std::string(kOlderSpelling) + '`' + current + '`';
+}
+
+std::array<CLI::App*, 2> addSpellings(CLI::App& parent, const std::string& name,
+                                      const std::string& olderName, const std::string& help)
+{
+    return {parent.add_subcommand(name, help),
+            parent.add_subcommand(olderName, olderSpellingOf(name))};
 }
 
 std::shared_ptr<CLI::FormatterBase> helpFormatter() { return std::make_shared<HelpFormatter>(); }

@@ -30,12 +30,16 @@ void addHistoryCommand(CLI::App& app, int& exitCode);
 void addWhyCommand(CLI::App& app, int& exitCode);
 void addBacktestCommand(CLI::App& app, int& exitCode);
 void addRehearseCommand(CLI::App& app, int& exitCode);
+void addStartAndStopCommands(CLI::App& app, int& exitCode);
+void addDeployCommand(CLI::App& app, int& exitCode);
+void addStatusCommand(CLI::App& app, int& exitCode);
+void addRestoreCommand(CLI::App& app, int& exitCode);
 void addCtlCommand(CLI::App& app, int& exitCode);
 void addSimulateCommand(CLI::App& app, int& exitCode);
 void addBenchCommand(CLI::App& app, int& exitCode);
 void addSinkCommand(CLI::App& app, int& exitCode);
 void addResinkCommand(CLI::App& app, int& exitCode);
-void addBackupCommands(CLI::App& app, int& exitCode);  // backup, restore
+void addBackupCommand(CLI::App& app, int& exitCode);
 void addRejectCommands(CLI::App& app, int& exitCode);  // rejects, retry
 void addProduceCommand(CLI::App& app, int& exitCode);
 void addCompareCommand(CLI::App& app, int& exitCode);

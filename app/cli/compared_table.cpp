@@ -1,9 +1,9 @@
 #include "app/cli/compared_table.h"
 
 #include "app/cli/commands.h"
-#include "app/cli/run_settings.h"
+#include "app/cli/run/run_settings.h"
 #include "engine/common/model/connectors/table_option_reader.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/postgres/postgres_source.h"
 #include "engine/connectors/postgres/replication_slots.h"

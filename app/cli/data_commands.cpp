@@ -1,9 +1,9 @@
 // The commands that read a data directory: results, rebuild, verify.
 #include "app/cli/commands.h"
-#include "app/cli/ctl_client.h"
+#include "app/cli/ctl/ctl_client.h"
 #include "app/cli/origin.h"
-#include "app/cli/reply_output.h"
-#include "app/cli/run_settings.h"
+#include "app/cli/ctl/reply_output.h"
+#include "app/cli/run/run_settings.h"
 #include "engine/server/report/operator_report.h"
 #include "app/settings/add_option.h"
 #include "engine/job/archive/archive.h"
@@ -15,7 +15,7 @@
 #include "engine/job/directory/rebuilt_stream.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/directory/stream_words.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/storage/history/history_reader.h"
 
 #include <cmath>
@@ -168,10 +168,10 @@ int results(const ResultFlags& flags)
         return reportError(
             {Errc::kInvalid,
              "results --escape-formulas: only CSV has formulas: omit --format " + format});
-    if (const Status named = checkOrigin(origin, "results"); !named.ok())
-        return reportError(named.error());
     if (!origin.endpoint.empty()) return remoteResults(flags);
-    const std::string& data = origin.data;
+    const Result<std::string> directory = directoryOf(origin);
+    if (!directory.ok()) return reportError(directory.error());
+    const std::string& data = *directory;
     // The rows of one key are selected afterwards, so that an unknown key can be reported.
     if (!query.key) std::swap(query.rows, rows);
     const auto folders = foldersToRead(

@@ -1,9 +1,9 @@
 // `foreshard deadletter`: the records that were given up because the operator failed on them.
 #include "app/cli/commands.h"
-#include "app/cli/run_settings.h"
+#include "app/cli/run/run_settings.h"
 #include "app/settings/add_option.h"
 #include "engine/storage/control_log/single_control_log.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 
 #include <cstdio>
 #include <memory>

@@ -1,5 +1,6 @@
 // `foreshard history`: what happened on a data directory.
 #include "app/cli/commands.h"
+#include "app/cli/origin.h"
 #include "app/cli/moment.h"
 #include "engine/server/machine/machine_folder.h"
 #include "engine/server/report/report_json.h"
@@ -7,7 +8,7 @@
 #include "engine/cluster/membership/audit_log.h"
 #include "engine/cluster/overview/event_log.h"
 #include "engine/storage/control_log/single_control_log.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/storage/history/history_reader.h"
 #include "engine/storage/history/history_store.h"
@@ -171,7 +172,10 @@ void addHistoryCommand(CLI::App& app, int& exitCode)
     command->add_option("--limit", flags->query.limit, "show the latest N (default: 1000)")
         ->check(CLI::Range(1U, 1'000'000U));
     command->add_flag("--json", flags->json, "print one JSON document");
-    command->callback([flags, &exitCode] { exitCode = history(*flags); });
+    command->callback([flags, &exitCode] {
+        flags->data = dataDirectoryIn(flags->data);
+        exitCode = history(*flags);
+    });
 }
 
 }  // namespace foreshard

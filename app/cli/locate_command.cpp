@@ -1,9 +1,10 @@
 // `foreshard locate`: where a record or the records of a key are.
+#include "app/cli/ctl/reply_output.h"
 #include "app/cli/origin.h"
-#include "app/cli/reply_output.h"
-#include "app/cli/run_settings.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/job/archive/locate.h"
+#include "app/cli/run/run_settings.h"
+#include "app/settings/add_option.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/job/archive/tracing/locate.h"
 #include "engine/job/directory/repository_binding.h"
 
 namespace foreshard {
@@ -36,13 +37,12 @@ Result<CommandReply> locateIn(const std::vector<PartitionCopy>& folders, const L
 
 Result<CommandReply> locateAt(const Origin& origin, PartitionChoice partition, LocateCommand what)
 {
-    FS_TRY_STATUS(checkOrigin(origin, "locate"));
     if (!origin.endpoint.empty()) {
         what.partition = partition.value_or(kNoPartition);
         return askOrigin(origin, std::move(what), kNoPartition);
     }
-    FS_TRY(const auto folders,
-           foldersToRead(origin.data, partition, Reading::kRecords, what.byKey));
+    FS_TRY(const std::string data, directoryOf(origin));
+    FS_TRY(const auto folders, foldersToRead(data, partition, Reading::kRecords, what.byKey));
     ProgressLine progress("locate", "bytes", errorScreen());
     Result<CommandReply> reply = locateIn(folders, what, progress.watch());
     progress.clear();

@@ -1,7 +1,7 @@
 #include "app/cli/command_tree.h"
 #include "app/cli/commands.h"
-#include "app/cli/dry_run_json.h"
-#include "app/cli/invite_command.h"
+#include "app/cli/run/dry_run_json.h"
+#include "app/cli/cluster/invite_command.h"
 #include "app/cli/usage_advice.h"
 #include "engine/server/host/program_paths.h"
 #include "app/settings/config_file.h"
@@ -9,7 +9,7 @@
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/unused_directory.h"
 #include "engine/common/env/real/environment.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/zmq/last_words.h"
 #include "engine/common/model/plain_text.h"
 
@@ -137,6 +137,40 @@ int waitForSignal(int milliseconds)
 
 namespace {
 
+void addCommands(CLI::App& app, int& exitCode)
+{
+    addStartAndStopCommands(app, exitCode);
+    addDeployCommand(app, exitCode);
+    addStatusCommand(app, exitCode);
+    addRunCommand(app, exitCode);
+    addExplainCommand(app, exitCode);
+    addDataCommands(app, exitCode);
+    addRejectCommands(app, exitCode);
+    addDeadletterCommand(app, exitCode);
+    addHistoryCommand(app, exitCode);
+    addWhyCommand(app, exitCode);
+    addRehearseCommand(app, exitCode);
+    addBacktestCommand(app, exitCode);
+    addCtlCommand(app, exitCode);
+    addPredictCommands(app, exitCode);
+    addKeysCommand(app, exitCode);
+    addSimulateCommand(app, exitCode);
+    addBenchCommand(app, exitCode);
+    addCrashPointsCommand(app, exitCode);
+    addSinkCommand(app, exitCode);
+    addResinkCommand(app, exitCode);
+    addBackupCommand(app, exitCode);
+    addRestoreCommand(app, exitCode);
+    addProduceCommand(app, exitCode);
+    addServeCommand(app, exitCode);
+    addClusterCommand(app, exitCode);
+    addInviteCommand(*app.get_subcommand("cluster"), exitCode);
+    addCompareCommand(app, exitCode);
+    addPgSlotsCommand(app, exitCode);
+    addMemberCommand(app, exitCode);
+    addManualCommands(app, exitCode);
+}
+
 Error usageError(CLI::App& app, const ConfigFile& config, const CLI::ParseError& thrown,
                  const std::vector<std::string>& arguments)
 {
@@ -166,10 +200,11 @@ int main(int argc, char** argv)
     if (const Status armed = armCrashPointFromEnvironment(); !armed.ok())
         return reportError(armed.error());
     CLI::App app{
-        "Foreshard: an exactly-once stream engine that runs SQL over files, Kafka and NATS.\n"
-        "Start with `foreshard run --sql job.sql --data DIR`, then `foreshard results --data DIR`.",
+        "Foreshard: an exactly-once stream engine that runs SQL over Kafka, PostgreSQL and files.",
         "foreshard"};
     app.formatter(helpFormatter());
+    app.set_help_flag("-h,--help", "show the common commands and options");
+    app.set_help_all_flag("--help-all", "show all commands and options");
     app.set_version_flag("--version", std::string("foreshard ") + programVersion());
     app.set_config("--config", "",
                    "read options from a TOML file with one [section] per command; the command line "
@@ -183,32 +218,7 @@ int main(int argc, char** argv)
         "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration, 3 gap in the data, 4 "
         "damaged data, 5 refused.");
     int exitCode = 0;
-    addRunCommand(app, exitCode);
-    addExplainCommand(app, exitCode);
-    addDataCommands(app, exitCode);
-    addRejectCommands(app, exitCode);
-    addDeadletterCommand(app, exitCode);
-    addHistoryCommand(app, exitCode);
-    addWhyCommand(app, exitCode);
-    addRehearseCommand(app, exitCode);
-    addBacktestCommand(app, exitCode);
-    addCtlCommand(app, exitCode);
-    addPredictCommands(app, exitCode);
-    addKeysCommand(app, exitCode);
-    addSimulateCommand(app, exitCode);
-    addBenchCommand(app, exitCode);
-    addCrashPointsCommand(app, exitCode);
-    addSinkCommand(app, exitCode);
-    addResinkCommand(app, exitCode);
-    addBackupCommands(app, exitCode);
-    addProduceCommand(app, exitCode);
-    addServeCommand(app, exitCode);
-    addClusterCommand(app, exitCode);
-    addInviteCommand(*app.get_subcommand("cluster"), exitCode);
-    addCompareCommand(app, exitCode);
-    addPgSlotsCommand(app, exitCode);
-    addMemberCommand(app, exitCode);
-    addManualCommands(app, exitCode);
+    addCommands(app, exitCode);
     takePlainNumbersOnly(app);
     try {
         app.parse(argc, argv);

@@ -1,42 +1,44 @@
 #pragma once
+// What a command addresses: a directory on this computer, or an engine at an endpoint.
 #include "app/cli/commands.h"
-#include "app/cli/ctl_client.h"
-#include "app/cli/run_settings.h"
-#include "app/settings/add_option.h"
+#include "app/cli/ctl/ctl_client.h"
+#include "engine/server/local_cluster/local_folder.h"
 
 namespace foreshard {
 
-// What `results` and `locate` read: a data directory or a running engine.
+inline constexpr char kDefaultClusterFolder[] = "foreshard-cluster";
+inline constexpr char kAnyDirectoryHelp[] =
+    "folder of a local cluster, or data directory of a machine or run (default: foreshard-cluster)";
+
+enum class DirectoryKind : std::uint8_t {
+    kLocalCluster,
+    kMachine,
+    kOther
+};
+
+DirectoryKind kindOfDirectory(const std::string& path);
+// Without a final slash.
+std::string absoluteFolder(const std::string& path);
+// `path` itself, unless it is a local cluster: then one of its machines, a running one if possible.
+std::string dataDirectoryIn(const std::string& path);
+
 struct Origin {
     std::string data;
     std::string endpoint;
     WireSecurity security;
+    std::string command;  // for messages
 };
 
-inline void addOrigin(CLI::App& command, Origin& origin)
-{
-    addOption(command, "--data DIR", origin.data, "data directory");
-    addOption(command, "--connect ENDPOINT", origin.endpoint,
-              "ask a running engine or cluster instead")
-        ->excludes("--data");
-    addDialOptions(command, origin.security);
-}
+// --data, --connect and --keys.
+void addOrigin(CLI::App& command, Origin& origin);
 
-inline Status checkOrigin(const Origin& origin, const std::string& command)
-{
-    if (!origin.data.empty() || !origin.endpoint.empty()) return {};
-    return Error{Errc::kInvalid, command + ": --connect or --data is required: see `foreshard "
-                                     + command + " --help`"};
-}
+// --data, or else the default cluster. kInvalid: there is neither.
+Result<std::string> directoryOf(const Origin& origin);
 
-inline Result<CommandReply> askOrigin(const Origin& origin, CommandBody body,
-                                      std::uint32_t partition)
-{
-    const Command command{.id = 1, .actor = "ctl", .body = std::move(body), .partition = partition};
-    FS_TRY(Message answer, askEngine(origin.endpoint, origin.security, command));
-    CommandReply& reply = std::get<CommandReply>(answer);
-    if (!reply.ok) return Error{reply.code, reply.message};
-    return std::move(reply);
-}
+// As askEngine(). A directory is reached through its socket, and is resolved at each call, so that
+// a repeated request finds a machine that is still running.
+Result<Message> askOrigin(const Origin& origin, const Command& command);
+// A refusal is an error.
+Result<CommandReply> askOrigin(const Origin& origin, CommandBody body, std::uint32_t partition);
 
 }  // namespace foreshard

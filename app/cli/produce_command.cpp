@@ -3,7 +3,7 @@
 #include "app/cli/commands.h"
 #include "engine/server/host/producer.h"
 #include "app/settings/add_option.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/connectors/format/decompressor.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/connectors/format/text_check.h"

@@ -1,13 +1,17 @@
 // `foreshard rejects` and `foreshard retry`: rows that could not be read.
 #include "app/cli/commands.h"
-#include "app/cli/retry.h"
-#include "app/cli/run_settings.h"
+#include "app/cli/run/retry.h"
+#include "app/cli/run/run_settings.h"
 #include "engine/server/report/reject_keys.h"
 #include "app/settings/row_options.h"
 #include "engine/job/archive/proof_range.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/job/archive/row_lists.h"
+#include "engine/storage/control_log/single_control_log.h"
+#include "engine/job/archive/tracing/locate.h"
 #include "engine/job/archive/rejects.h"
 #include "engine/connectors/format/readable.h"
-#include "engine/common/model/more_values.h"
+#include "engine/common/model/rows/more_values.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/table/describe_job.h"
 
@@ -90,14 +94,44 @@ Status print(const std::string& text)
                  "write to standard output: it is closed or full: check the pipe, or use --limit"};
 }
 
-Status listLate(const Flags& flags, const Archive& archive, const StreamSchema& schema)
+// A stage does not know the source line of its rows, so the keys for that are empty.
+std::string stageRowJson(const ListedRow& row)
+{
+    return "\n{\"offset\":0,\"origin\":" + jsonString(row.place)
+           + R"(,"line":0,"lines":0,"reason":"late","text":)" + jsonString(row.text)
+           + ",\"time\":" + jsonString(isoMoment(row.timeMs))
+           + ",\"watermark\":" + jsonString(isoMoment(row.watermarkMs)) + '}';
+}
+
+std::string stageRowText(const ListedRow& row)
+{
+    return row.place + ": late: time " + isoMoment(row.timeMs) + ", watermark "
+           + isoMoment(row.watermarkMs) + ": " + printable(row.text) + '\n';
+}
+
+Status listLate(const Flags& flags, Disk& disk, const std::string& data, const Archive& archive,
+                const StreamSchema& schema)
 {
     std::uint64_t rows = 0;
-    if (flags.json) FS_TRY_STATUS(print("{\"late\":["));
-    FS_TRY_STATUS(forLateRows(archive, schema, [&](const RejectedRow& row) -> Status {
+    const auto show = [&](const std::string& json, const std::string& text) -> Status {
         if (++rows > flags.limit) return {};
-        return print(flags.json ? (rows > 1 ? "," : "") + rowJson(row) : rowText(row));
-    }));
+        return print(flags.json ? (rows > 1 ? "," : "") + json : text);
+    };
+    FS_TRY(const auto plan, planToFollow(disk, data));
+    if (flags.json) FS_TRY_STATUS(print("{\"late\":["));
+    if (plan) {
+        const auto visit = [&](const ListedRow& row) {
+            return show(stageRowJson(row), stageRowText(row));
+        };
+        FS_TRY(const ControlState known, SingleControlLog::readHistory(disk, data));
+        FS_TRY(const auto notes, forLateStageRows({{}, archive, known, schema, *plan}, visit));
+        for (const std::string& note : notes)
+            say(note, Tone::kWarning);
+    } else {
+        FS_TRY_STATUS(forLateRows(archive, schema, [&](const RejectedRow& row) {
+            return show(rowJson(row), rowText(row));
+        }));
+    }
     const std::string begin = std::to_string(archive.begin());
     if (flags.json)
         return print("],\n\"count\":" + std::to_string(rows) + ",\"from_offset\":" + begin + "}\n");
@@ -113,7 +147,7 @@ Status list(const Flags& flags)
     const std::string& data = folders.front().path;
     FS_TRY(const StreamSchema schema, schemaOf(disk, data));
     FS_TRY(const Archive archive, Archive::open(disk, data));
-    if (flags.late) return listLate(flags, archive, schema);
+    if (flags.late) return listLate(flags, disk, data, archive, schema);
     FS_TRY(const RejectExplainer explain, rejectExplainerOf(schema));
     Counts counts;
     std::uint64_t rows = 0;

@@ -1,14 +1,14 @@
 // `foreshard sink`: the end of `run --sink zmq:ENDPOINT`, in a process of its own.
 // `foreshard resink`: a sink written anew.
 #include "app/cli/commands.h"
-#include "app/cli/run_settings.h"
+#include "app/cli/run/run_settings.h"
 #include "engine/server/host/engine_sink_door.h"
 #include "engine/server/partition/partition_resink.h"
 #include "engine/server/partition/undivided/edge_folder.h"
 #include "app/settings/add_option.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/job/directory/resink.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/env/zmq/zmq_network.h"

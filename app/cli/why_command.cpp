@@ -1,5 +1,6 @@
 // `foreshard why`: how a shard was at a moment, and from what that had followed.
 #include "app/cli/commands.h"
+#include "app/cli/origin.h"
 #include "app/cli/past_moment.h"
 #include "engine/server/machine/machine_folder.h"
 #include "engine/server/partition/partition_options.h"
@@ -9,7 +10,7 @@
 #include "engine/cluster/partition/coordinator/cluster_numbers.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/control/scaling/autoscaler.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/wire/codec.h"
 
 #include <filesystem>
@@ -128,7 +129,10 @@ void addWhyCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--at TIME", flags->at,
               "14:03, 5m (ago), or a UTC date and time (the latest sample)");
     command->add_flag("--json", flags->json, "print one JSON document");
-    command->callback([flags, &exitCode] { exitCode = why(*flags); });
+    command->callback([flags, &exitCode] {
+        flags->data = dataDirectoryIn(flags->data);
+        exitCode = why(*flags);
+    });
 }
 
 }  // namespace foreshard

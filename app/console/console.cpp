@@ -3,8 +3,9 @@
 #include "app/console/workbench/local_sql.h"
 #include "engine/server/host/program_paths.h"
 #include "ui/bridge/console_settings.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
-#include "ui/window/desktop_notice.h"
+#include "ui/window/status/desktop_notice.h"
 #include "ui/workbench/workbench.h"
 
 #include <QApplication>
@@ -79,7 +80,7 @@ Status Console::start(const std::optional<ui::SavedCluster>& named)
         if (!opened.ok()) outcome = opened;
     }
     if (named && !outcome.ok()) return outcome;
-    if (!outcome.ok()) window_->showError(ui::engineText(outcome.error().message));
+    if (!outcome.ok()) window_->showError(outcome.error());
     if (options_.view.persist) unsaved_.emplace(options_.jobs.root + QStringLiteral("/unsaved"));
     if (unsaved_ && !unsaved_->left().isEmpty()) {
         ui::restoreWork(workbench(), unsaved_->left());
@@ -160,7 +161,7 @@ void Console::keepUnsaved()
     const ui::UnsavedWork work = ui::unsavedWorkOf(*workbench_);
     const Status stored = unsaved_->store(work == discarded_ ? ui::UnsavedWork() : work);
     if (!stored.ok() && !std::exchange(hasReportedUnsaved_, true))
-        ui::showDesktopNotice(window_->windowTitle(), ui::engineText(stored.error().message));
+        ui::showDesktopNotice(window_->windowTitle(), ui::errorText(stored.error()));
 }
 
 void Console::saveSession()

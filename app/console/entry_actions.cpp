@@ -226,7 +226,7 @@ void EntryActions::addClusterActions(const ui::SavedCluster& cluster, const Loca
             next.mode = guarded ? ui::ClusterMode::kFree : ui::ClusterMode::kGuarded;
             ui::saveCluster(next);
             if (const Status updated = open_.update(next); !updated.ok())
-                window_.showError(ui::engineText(updated.error().message));
+                window_.showError(updated.error());
         });
     guard->setCheckable(true);
     guard->setChecked(guarded);

@@ -1,9 +1,10 @@
 #include "app/console/entry_list.h"
 
 #include "app/console/clusters/connections.h"
-#include "engine/common/model/machine_silence.h"
-#include "ui/bridge/diagnosis_texts.h"
+#include "engine/common/model/status/machine_silence.h"
+#include "ui/bridge/health/diagnosis_texts.h"
 #include "ui/start/job_texts.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 
 namespace foreshard {
@@ -17,7 +18,7 @@ QString jobLineOf(const ClusterSnapshot& snapshot)
                 return QObject::tr("Jobs: %1").arg(jobs);
             return QObject::tr("Machines: %1").arg(snapshot.machines.size());
         case JobPhase::kStopped:
-            return QObject::tr("Job stopped");
+            return QObject::tr("Job paused");
         case JobPhase::kRunning:
             return QObject::tr("Job v%1").arg(std::max(1U, snapshot.job.version));
         case JobPhase::kUnmanaged:
@@ -100,7 +101,7 @@ ui::TreeEntry EntryList::describe(const ui::SavedCluster& cluster, const ui::Eng
         describeEngine(entry, **polled);
     } else {
         entry.state = QObject::tr("No answer");
-        entry.details += u'\n' + ui::engineText(polled->error().message);
+        entry.details += u'\n' + ui::errorText(polled->error());
         entry.failed = entry.isIdle = true;
         entry.pulse = ui::Pulse::kSilent;
     }
@@ -174,7 +175,7 @@ void EntryList::describeEngine(ui::TreeEntry& entry, const ClusterSnapshot& snap
 QString EntryList::whyNoAnswer(const ui::SavedCluster& cluster)
 {
     const StatusPoller::Outcome polled = poller_.poll(resolveConnection(cluster, defaultKeys()));
-    return polled && !polled->ok() ? ui::engineText(polled->error().message, 1000) : QString();
+    return polled && !polled->ok() ? ui::errorText(polled->error(), 1000) : QString();
 }
 
 }  // namespace foreshard

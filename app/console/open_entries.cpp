@@ -4,11 +4,11 @@
 #include "app/console/clusters/local_machines.h"
 #include "app/console/jobs/job_directory.h"
 #include "app/console/open_backend.h"
+#include "ui/bridge/health/survivor.h"
 #include "ui/bridge/sample_story.h"
-#include "ui/bridge/survivor.h"
 #include "ui/theme/formatting.h"
-#include "ui/window/status_message_bar.h"
-#include "ui/window/status_panels.h"
+#include "ui/window/status/status_message_bar.h"
+#include "ui/window/status/status_panels.h"
 #include "ui/workbench/workbench.h"
 
 #include <QApplication>
@@ -120,7 +120,7 @@ Status OpenEntries::open(ui::SavedCluster cluster, const QString& startView)
 bool OpenEntries::openOrReport(const ui::SavedCluster& cluster, const QString& startView)
 {
     const Status status = open(cluster, startView);
-    if (!status.ok()) window_.showError(ui::engineText(status.error().message));
+    if (!status.ok()) window_.showError(status.error());
     return status.ok();
 }
 
@@ -188,7 +188,7 @@ void OpenEntries::openJob(const ui::SavedCluster& cluster, const QString& job)
     const bool leavesList = entry->view->currentView() == QLatin1String("jobs") && !job.isEmpty();
     if (std::exchange(entry->job, job) != job)
         if (const Status linked = relink(*entry, cluster); !linked.ok())
-            return window_.showError(ui::engineText(linked.error().message));
+            return window_.showError(linked.error());
     if (leavesList) entry->view->showView(QStringLiteral("overview"));
 }
 

@@ -1,11 +1,11 @@
 #include "app/links/archive_link.h"
 
 #include "app/links/kept_history.h"
-#include "engine/job/archive/locate.h"
+#include "engine/job/archive/tracing/locate.h"
 #include "engine/job/archive/stored_tail.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/sink_binding.h"
-#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/files/lock_probe.h"
 #include "engine/common/env/real/write_times.h"
 #include "engine/storage/history/history_store.h"
 #include "engine/storage/history/read_picture.h"
@@ -185,9 +185,7 @@ void ArchiveLink::answer(const Command& command)
         if (found.ok()) {
             reply = *found;
         } else {
-            reply.ok = false;
-            reply.code = found.error().code;
-            reply.message = found.error().message;
+            reply.refuse(found.error());
         }
     } else {
         reply = refusal();

@@ -4,7 +4,7 @@
 // when an engine comes or goes, the files are read again every few seconds.
 #include "app/links/history_fetcher.h"
 #include "engine/job/archive/directory_picture.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/model/data_directory.h"
 #include "ui/bridge/engine_link.h"

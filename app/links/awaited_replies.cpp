@@ -1,5 +1,7 @@
 #include "app/links/awaited_replies.h"
 
+#include "engine/common/base/error_catalog.h"
+
 namespace foreshard {
 namespace {
 
@@ -17,10 +19,8 @@ Result<CommandReply> AwaitedReplies::ask(Command command, std::chrono::milliseco
     changed_.wait_for(lock, patience, [&] { return slot || !send_; });
     std::optional<CommandReply> reply = std::move(slot);
     awaited_.erase(command.id);
-    if (!reply)
-        return Error{Errc::kTimeout,
-                     "the engine did not reply: it is overloaded or unreachable: try again"};
-    if (!reply->ok) return Error{reply->code, reply->message};
+    if (!reply) return errorOf(ErrorReason::kNoReply);
+    if (!reply->ok) return reply->error();
     return *std::move(reply);
 }
 

@@ -6,7 +6,7 @@
 #include "app/links/remembered_rows.h"
 #include "app/links/result_rows.h"
 #include "app/links/row_tracer.h"
-#include "engine/common/env/real/whole_file.h"
+#include "engine/common/env/real/files/whole_file.h"
 #include "engine/server/report/shard_moment.h"
 #include "engine/job/directory/rebuilt_stream.h"
 #include "engine/common/model/data_directory.h"

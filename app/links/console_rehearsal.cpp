@@ -1,8 +1,9 @@
 #include "app/links/console_rehearsal.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/simulation/rehearsal.h"
+#include "ui/bridge/commands/plan_effect.h"
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/plan_effect.h"
 
 #include <algorithm>
 #include <utility>
@@ -190,8 +191,7 @@ Result<ui::Rehearsal> rehearsed(const RehearsalSetup& setup, const WorkWatch& wa
                                 const std::stop_token& stop)
 {
     const RecordedLoads& loads = setup.loads;
-    if (loads.seconds.empty())
-        return Error{Errc::kNotFound, "no loads are known yet: try again in a few seconds"};
+    if (loads.seconds.empty()) return errorOf(ErrorReason::kNoLoadsYet);
     ui::Rehearsal result;
     result.seconds = static_cast<std::uint32_t>(loads.seconds.size());
     // Both take about as long.

@@ -2,7 +2,7 @@
 // HistoryFetcher runs a link's history requests on a thread of its own, one at a time. Only the
 // newest request is answered. All calls are safe from any thread.
 #include "engine/common/env/real/strand_thread.h"
-#include "engine/common/model/history_period.h"
+#include "engine/common/model/status/history_period.h"
 
 #include <functional>
 #include <mutex>

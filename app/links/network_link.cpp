@@ -1,7 +1,7 @@
 #include "app/links/network_link.h"
 
 #include "app/links/sound_times.h"
-#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/files/lock_probe.h"
 #include "engine/common/model/endpoint_list.h"
 #include "engine/storage/history/period_codec.h"
 #include "engine/storage/history/read_picture.h"

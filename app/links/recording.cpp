@@ -1,8 +1,8 @@
 #include "app/links/recording.h"
 
 #include "app/links/sound_times.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/model/snapshot_change.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/model/status/snapshot_change.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 #include "ui/bridge/past_picture.h"

@@ -5,8 +5,8 @@
 #include "engine/job/archive/results.h"
 #include "engine/job/archive/verify.h"
 #include "engine/job/directory/repository_binding.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/env/real/whole_file.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/env/real/files/whole_file.h"
 #include "engine/common/model/plain_text.h"
 #include "ui/bridge/result_bars.h"
 

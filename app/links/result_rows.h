@@ -1,6 +1,6 @@
 #pragma once
 // The results of a data directory or a running engine as the console asks for them.
-#include "engine/common/model/cell.h"
+#include "engine/common/model/rows/cell.h"
 #include "ui/bridge/insight.h"
 
 #include <string>

@@ -1,9 +1,9 @@
 #include "app/links/row_tracer.h"
 
 #include "engine/cluster/partition/coordinator/cluster_numbers.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/job/archive/inquiry.h"
-#include "engine/job/archive/inquiry_codec.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/job/archive/tracing/inquiry.h"
+#include "engine/job/archive/tracing/inquiry_codec.h"
 
 #include <deque>
 #include <future>

@@ -1,7 +1,7 @@
 #pragma once
 // Are the moments that a snapshot names of this world? One from a damaged recording, or from who
 // only says to be an engine, may name any: pages that draw time would never come to an end.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 namespace foreshard {
 

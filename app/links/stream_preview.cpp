@@ -1,10 +1,11 @@
 #include "app/links/stream_preview.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/server/host/run_options.h"
-#include "engine/common/env/real/posix_input.h"
-#include "engine/common/model/job.h"
-#include "engine/common/model/more_values.h"
-#include "engine/connectors/format/csv_syntax.h"
+#include "engine/common/env/real/files/posix_input.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/rows/more_values.h"
+#include "engine/connectors/format/csv/csv_syntax.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/record_parser.h"
 #include "engine/connectors/format/text_check.h"
@@ -207,9 +208,7 @@ Result<StreamPreview> readAs(const std::string& path, const FileForm& form)
         return name.empty() || names.count(name) > 1;
     });
     if (file.fields.empty())
-        return Error{Errc::kInvalid,
-                     "no fields were found: choose another format, or add a named group such as "
-                     "(?<name>...)"};
+        return errorOf(ErrorReason::kNoFields);
     const bool whole = text.size() < kRead;
     const Result<std::vector<Row>> rows = firstRowsOf(file, untitled, whole, kPathsMax);
     // A name that is no valid path does not make the format wrong.

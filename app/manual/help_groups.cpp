@@ -6,10 +6,9 @@ namespace {
 std::vector<HelpGroup> programGroups()
 {
     return {
-        {"Job commands", "run explain results ctl"},
+        {"Job commands", "start deploy status results backup restore stop run explain ctl"},
         {"Stored data commands",
-         "rejects retry deadletter locate verify compare rebuild resink backup restore history "
-         "why"},
+         "rejects retry deadletter locate verify compare rebuild resink history why"},
         {"Cluster and service commands",
          "cluster serve keys member predictor produce sink pg-slots"},
         {"Planning commands", "backtest predict rehearse"},
@@ -60,14 +59,15 @@ std::vector<HelpGroup> ctlGroups()
         {"Job commands", "status jobs stages operators tail locate events samples stop"},
         {"On-call commands",
          "diagnosis incidents logs test-alert support-bundle safe-to-stop prepare-stop"},
-        {"Shard commands", "shards move split merge isolate rescale standby"},
+        {"Shard commands", "shards move split merge isolate reshard standby"},
         {"Rebalancing commands", "rebalance balance proposals accept reject plans cancel undo"},
         {"Checkpoint commands",
-         "checkpoints checkpoint interval policy restore savepoints savepoint"},
+         "checkpoints checkpoint interval policy rewind savepoints savepoint"},
         {"Node and autoscaling commands",
          "nodes drain cordon capacity autoscale expect load-history"},
         {"Cluster commands",
          "job raft member transfer-leader join-token remove-machine partitions move-partition"},
+        {"Older commands", "rescale restore"},
         {"Test commands", "drills drill"},
     };
 }
@@ -79,6 +79,30 @@ std::vector<HelpGroup> helpGroupsOf(std::string_view command)
     if (command == "foreshard") return programGroups();
     if (command == "run" || command == "explain") return jobOptionGroups();
     if (command == "ctl") return ctlGroups();
+    return {};
+}
+
+std::vector<HelpGroup> briefHelpGroupsOf(std::string_view command)
+{
+    if (command == "foreshard")
+        return {{"Options", "--help --version"},
+                {"Start a cluster", "start stop cluster serve"},
+                {"Write SQL, and change it", "deploy explain run"},
+                {"Watch it", "status results ctl"},
+                {"Back it up", "backup restore"}};
+    if (command == "run")
+        return {{"Job", "--sql --query --data --until-end --keep-open --sink"},
+                {"Changing a job", "--dry-run --from-now --reprocess --accept-partial"},
+                {"Resources", "--nodes --state-memory --policy --retain-age"},
+                {"Access and monitoring",
+                 "--listen --keys --pg-listen --metrics --alert-to --summary"}};
+    if (command == "explain") return {{"Job", "--sql --query --data --partitions"}};
+    if (command == "ctl")
+        return {{"Options", "--data --connect --keys --job --dry-run --json"},
+                {"Watch it", "shards stages events incidents logs"},
+                {"Change it", "job move rebalance undo policy autoscale prepare-stop"}};
+    if (command == "cluster")
+        return {{"Subcommands", "init join leave status token invite settings"}};
     return {};
 }
 

@@ -7,5 +7,7 @@ namespace foreshard {
 // `command` is the last word, such as "run". Every heading above commands ends in "commands", by
 // which scripts recognise the list.
 std::vector<HelpGroup> helpGroupsOf(std::string_view command);
+// What --help shows; --help-all has the rest. Empty if the command's list is short.
+std::vector<HelpGroup> briefHelpGroupsOf(std::string_view command);
 
 }  // namespace foreshard

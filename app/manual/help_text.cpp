@@ -1,6 +1,7 @@
 #include "app/manual/help_text.h"
 
 #include <algorithm>
+#include <set>
 #include <sstream>
 
 namespace foreshard {
@@ -104,6 +105,31 @@ std::string helpText(const CommandPage& page, const std::string& path,
     return page.help + '\n' + usage + '\n' + helpSection("Positionals", arguments)
            + groupedEntries(std::move(options), "Options", groups)
            + groupedEntries(std::move(commands), "Subcommands", groups);
+}
+
+std::string briefHelpText(const CommandPage& page, const std::string& path,
+                          const std::vector<HelpGroup>& groups)
+{
+    std::set<std::string> common;
+    for (const HelpGroup& group : groups) {
+        std::istringstream names{std::string(group.names)};
+        for (std::string name; names >> name;)
+            common.insert(name);
+    }
+    const auto isRare = [&](const std::string& name) {
+        return !groups.empty() && !common.contains(name);
+    };
+    CommandPage brief = page;
+    const std::size_t commands = std::erase_if(brief.commands, [&](const CommandPage& one) {
+        return isRare(one.name) || one.help.starts_with(kOlderSpelling);
+    });
+    const std::size_t options = std::erase_if(
+        brief.options, [&](const OptionPage& one) { return isRare(one.names.back()); });
+    std::string text = helpText(brief, path, groups);
+    if (commands + options == 0) return text;
+    const std::size_t all = commands > 0 ? page.commands.size() : page.options.size();
+    return text + "\n`" + path + " --help-all` lists all " + std::to_string(all)
+           + (commands > 0 ? " commands.\n" : " options.\n");
 }
 
 }  // namespace foreshard

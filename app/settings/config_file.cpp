@@ -65,7 +65,7 @@ void ConfigFile::check(const std::string& section, const std::string& key, const
         flag                               ? value.kind == Value::Kind::kBool
         : value.kind == Value::Kind::kList ? many
         : value.kind == Value::Kind::kString
-            ? text || option->get_option_text() == "SIZE"
+            ? text || option->get_option_text() == "SIZE" || option->get_option_text() == "BYTES"
             : value.kind == Value::Kind::kNumber
                   && (!text || key == "rate" || key == "max-rejects" || key == "time-year");
     if (fits) return;

@@ -187,7 +187,7 @@ void addStorageOptions(CLI::App& command, RunWords& words)
               "bytes of already checkpointed records to retain; 0: all");
     command
         .add_option("--keep-checkpoints", words.keepCheckpoints,
-                    "older checkpoints kept per shard, for `ctl restore`")
+                    "older checkpoints kept per shard, for `ctl rewind`")
         ->check(CLI::Range(0U, 1000U));
     addOption(command, "--checkpoints dir:PATH|jetstream:SERVERS|s3:URL", words.checkpoints,
               "checkpoint repository; the copies in --data become a cache");

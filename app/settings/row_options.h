@@ -1,7 +1,7 @@
 #pragma once
 // The options that say how rows are written, for every command that reads some.
 #include "app/settings/add_option.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/connectors/format/csv/dialect.h"
 
 namespace foreshard {
 

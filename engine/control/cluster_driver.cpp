@@ -1,5 +1,6 @@
 #include "engine/control/cluster_driver.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/raft.h"
 #include "engine/control/machine_admin.h"
@@ -95,8 +96,7 @@ bool ClusterDriver::take(const std::string& from, const Command& command)
 
 Status ClusterDriver::checkLeaderChange(std::optional<std::uint32_t> successor) const
 {
-    if (changingLeader_)
-        return Error{Errc::kBusy, "a leader change is in progress: try again in a moment"};
+    if (changingLeader_) return errorOf(ErrorReason::kLeaderChanging);
     return options_.machineAdmin == nullptr ? Status{}
                                             : options_.machineAdmin->checkSuccessor(successor);
 }
@@ -109,16 +109,12 @@ Status ClusterDriver::checkTransfer(std::uint32_t member) const
             Errc::kInvalid,
             "etcd elects the leader: restart the leading machine to let another one take over"};
     const auto target = std::ranges::find(raft.members, member, &RaftMemberSnapshot::id);
-    if (target == raft.members.end())
-        return Error{Errc::kNotFound, "there is no such member: choose a follower"};
-    if (target->role == RaftRole::kLeader)
-        return Error{Errc::kInvalid, "this member is already the leader: choose a follower"};
+    if (target == raft.members.end()) return errorOf(ErrorReason::kNoSuchMember);
+    if (target->role == RaftRole::kLeader) return errorOf(ErrorReason::kAlreadyLeader);
     if (options_.membersElsewhere)
         return Error{Errc::kInvalid, "external members cannot run control: use a cluster instead"};
     if (target->role != RaftRole::kFollower || target->lastHeardMs > kReachableWithinMs)
-        return Error{
-            Errc::kBusy,
-            "this member is unreachable or still catching up: wait, or choose another one"};
+        return errorOf(ErrorReason::kMemberNotReady);
     return checkLeaderChange(member);
 }
 
@@ -145,9 +141,7 @@ Result<std::string> ClusterDriver::transfer(std::uint32_t member, bool dryRun)
 Result<std::string> ClusterDriver::failOver(bool dryRun)
 {
     FS_TRY_STATUS(checkLeaderChange(std::nullopt).during("failover drill"));
-    if (!mayStore())
-        return Error{Errc::kBusy,
-                     "the cluster still writes data format 2: upgrade every machine first"};
+    if (!mayStore()) return errorOf(ErrorReason::kUpgradePending);
     std::string text = "the leading machine is killed and restarts";
     if (dryRun) return text;
     changingLeader_ = true;

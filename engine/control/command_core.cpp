@@ -1,5 +1,6 @@
 #include "engine/control/command_core.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/control/view/command_reply.h"
 #include "engine/common/model/addresses.h"
@@ -18,7 +19,7 @@ std::string dryRun(const Command& command, const std::string& text)
     return command.dryRun ? "dry run: " + text : text;
 }
 
-Error stoppingError() { return {Errc::kBusy, "the engine is stopping: restart it first"}; }
+Error stoppingError() { return errorOf(ErrorReason::kEngineStopping); }
 
 // For the commands that ClusterDriver takes where they are possible.
 Error needsRunning(const EngineLife& life, const std::string& what, const std::string& setup)
@@ -91,18 +92,16 @@ Status CommandCore::admissible(const Command& command) const
 {
     if (onlyAsks(command)) return {};
     if (!life_.ready)
-        return Error{Errc::kBusy, "the engine is still starting: try again in a moment"};
+        return errorOf(ErrorReason::kEngineStarting);
     const LogIndex version = view_.assignment.version;
     if (command.expectVersion == 0 || command.expectVersion == version) return {};
-    return Error{Errc::kStale, "the shard map is at version " + std::to_string(version) + ", not "
-                                   + std::to_string(command.expectVersion)
-                                   + ": it has changed: review the change and try again"};
+    return errorOf(ErrorReason::kShardMapChanged, {version, command.expectVersion});
 }
 
 Status CommandCore::knownShard(ShardId shard) const
 {
     if (view_.owner(shard) != nullptr) return {};
-    return Error{Errc::kNotFound, nameOf(shard) + ": no such shard: see `shards`"};
+    return errorOf(ErrorReason::kNoSuchShard, {shard.value});
 }
 
 void CommandCore::answer(const std::string& to, const Command& command,
@@ -183,8 +182,7 @@ void CommandCore::interval(const std::string& from, const Command& command,
     if (interval.intervalMs != 0 && !isInterval(interval.intervalMs)) {
         return answer(
             from, command,
-            Error{Errc::kInvalid, "interval of " + std::to_string(interval.intervalMs)
-                                      + " ms: out of range: use 10 to 600000 ms, or auto"},
+            errorOf(ErrorReason::kIntervalOutOfRange, {interval.intervalMs}),
             effects);
     }
     if (const Status known = knownShard(interval.shard); !known.ok())
@@ -253,10 +251,7 @@ void CommandCore::propose(Asked asked, AssignmentEntry entry, Effects& effects)
     if (proposed_.size() >= kCommandsWaitingMax) {
         return answer(
             asked.from, asked.command,
-            Error{
-                Errc::kBusy,
-                std::to_string(kCommandsWaitingMax)
-                    + " shard map changes are already waiting for the disk: try again in a moment"},
+            errorOf(ErrorReason::kTooManyChanges, {kCommandsWaitingMax}),
             effects);
     }
     entry.actor = asked.command.actor;
@@ -293,9 +288,7 @@ void CommandCore::subscribe(Instant now, const std::string& from, const Command&
     const bool fresh = !watchers_.contains(from);
     if (fresh && watchers_.size() >= kWatchersMax) {
         return answer(from, command,
-                      Error{Errc::kBusy,
-                            std::to_string(kWatchersMax)
-                                + " consoles are already connected: close one and connect again"},
+                      errorOf(ErrorReason::kTooManyConsoles, {kWatchersMax}),
                       effects);
     }
     watchers_[from].heard = now;
@@ -330,8 +323,7 @@ Result<std::uint64_t> CommandCore::beginLookUp(Instant now, const std::string& f
     // Forgets look-ups whose answer was lost: whoever asked has given up by then.
     std::erase_if(lookUps_, [now](const auto& one) { return now - one.second.since > kLookUpMax; });
     if (lookUps_.size() >= kLookUpsMax) {
-        return Error{Errc::kBusy, std::to_string(kLookUpsMax)
-                                      + " lookups are already waiting: try again in a moment"};
+        return errorOf(ErrorReason::kTooManyLookups, {kLookUpsMax});
     }
     lookUps_[nextId_] = {from, command.id, now};
     return nextId_++;
@@ -348,8 +340,7 @@ void CommandCore::locate(Instant now, const std::string& from, const Command& co
 void CommandCore::readHistory(Instant now, const std::string& from, const Command& command,
                               Effects& effects)
 {
-    const Error off{Errc::kNotFound,
-                    "read the history: this engine keeps none: set a history size above 0"};
+    const Error off = errorOf(ErrorReason::kNoHistory);
     if (!life_.keepsHistory) return answer(from, command, off, effects);
     lookUp(now, from, command, "history", effects);
 }

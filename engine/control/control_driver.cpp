@@ -3,7 +3,7 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/base/slow_pace.h"
-#include "engine/common/model/event_logging.h"
+#include "engine/common/model/status/event_logging.h"
 #include "engine/control/view/command_reply.h"
 #include "engine/control/view/log_access.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"

@@ -2,16 +2,16 @@
 // What an engine is started with, apart from the doors to the world.
 #include "engine/common/base/ids.h"
 #include "engine/common/base/log.h"
-#include "engine/common/model/machine_snapshot.h"
+#include "engine/common/model/status/machine_snapshot.h"
 #include "engine/control/history_rings.h"
 #include "engine/control/history_watch.h"
 #include "engine/control/view/silence.h"
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/command.h"
-#include "engine/common/model/dead_letter.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/dead_letter.h"
+#include "engine/common/model/rows/output.h"
 #include "engine/common/model/scaling/offered_load.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "engine/common/model/standby.h"
 
 #include <algorithm>

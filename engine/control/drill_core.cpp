@@ -1,5 +1,7 @@
 #include "engine/control/drill_core.h"
 
+#include "engine/common/base/error_catalog.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -24,9 +26,7 @@ Result<std::string> DrillCore::describeMember(const DrillCommand& drill) const
 {
     const std::string what = std::string("drill ") + nameOf(drill.kind);
     if (life_.members == 1)
-        return Error{Errc::kInvalid,
-                     what + ": the control log has only one member: start the engine with "
-                            "--members 3; in a cluster, stop a machine"};
+        return errorOf(ErrorReason::kSingleMember, {what});
     const std::uint32_t member = drill.node.value;
     if (drill.kind == DrillKind::kKillLeader)
         return std::string("the control log's leader was killed");
@@ -77,7 +77,7 @@ Result<std::string> DrillCore::describe(const DrillCommand& drill, Instant now) 
         return Error{Errc::kNotFound, nameOf(node) + " is not in service: choose another node"};
     // Starts that queue up would keep the engine from its end.
     if (view_.nodes.of(node).restarting) {
-        return Error{Errc::kBusy, nameOf(node) + " is already restarting: wait until it is up"};
+        return errorOf(ErrorReason::kNodeRestarting, {node.value});
     }
     if (drill.kind == DrillKind::kKillNode) {
         const std::map<ShardId, RecoveryForecast::Away> away = forecast_.of(node, now);
@@ -96,7 +96,7 @@ Result<std::string> DrillCore::take(Instant now, const Command& command, const D
                                     Effects& effects)
 {
     FS_TRY(std::string text, describe(drill, now));
-    if (life_.stopping) return Error{Errc::kBusy, "the engine is stopping: restart it first"};
+    if (life_.stopping) return errorOf(ErrorReason::kEngineStopping);
     // Who does it by himself has reasons that nobody sees: without his name it may pass for real.
     const bool asked = command.actor == Command{}.actor;
     if (!command.dryRun) begin(now, drill, asked ? text : command.actor + ": " + text, effects);

@@ -2,7 +2,7 @@
 // The bounded recent past that a snapshot carries: events, recoveries, moves, checkpoints. Older
 // entries fall off; sequence numbers tell a reader what it has missed.
 #include "engine/common/base/time.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <atomic>
 #include <cstddef>

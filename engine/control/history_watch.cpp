@@ -3,7 +3,7 @@
 #include "engine/common/model/scaling/release_command.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/control/plans/plan_commands.h"
-#include "engine/common/model/interval_change.h"
+#include "engine/common/model/status/interval_change.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/policy_text.h"
 

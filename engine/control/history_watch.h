@@ -5,7 +5,7 @@
 #include "engine/control/view/load_tracker.h"
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/command.h"
-#include "engine/common/model/history.h"
+#include "engine/common/model/status/history.h"
 
 #include <cstdint>
 #include <functional>

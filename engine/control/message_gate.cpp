@@ -1,6 +1,7 @@
 #include "engine/control/message_gate.h"
 
 #include "engine/common/base/crc32c.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/view/command_reply.h"
@@ -78,10 +79,7 @@ bool MessageGate::authorize(Instant now, const std::string& from, Command& comma
     command.actor = describe(*peer);
     if (peer->role == PeerRole::kOperator || onlyAsks(command)) return true;
     refuse(now, from, "a command that requires the operator role", effects);
-    const Error error{
-        Errc::kReadOnly,
-        command.actor + " has read-only access: this key has the role viewer: use a key with "
-                        "the role operator"};
+    const Error error = errorOf(ErrorReason::kViewerKey, {command.actor});
     effects.send(from, foreshard::refused(view_.assignment, command, error));
     return false;
 }

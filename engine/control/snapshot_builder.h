@@ -15,7 +15,7 @@
 #include "engine/control/view/load_tracker.h"
 #include "engine/control/view/sink_monitor.h"
 #include "engine/control/view/stage_meter.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "engine/control/view/work_meter.h"
 
 #include <cstdint>

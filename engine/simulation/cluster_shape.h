@@ -4,9 +4,9 @@
 #include "engine/common/base/split_mix.h"
 #include "engine/common/base/time.h"
 #include "engine/common/model/assignment.h"
-#include "engine/common/model/machine_snapshot.h"
-#include "engine/common/model/operator_spec.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/status/machine_snapshot.h"
+#include "engine/common/model/job/operator_spec.h"
+#include "engine/common/model/rows/output.h"
 #include "engine/common/model/standby.h"
 
 #include <cstdint>

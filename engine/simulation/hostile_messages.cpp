@@ -3,7 +3,7 @@
 #include "engine/common/base/crc32c.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/wire/codec.h"
-#include "engine/common/wire/describe_message.h"
+#include "engine/common/wire/descriptions.h"
 
 #include <array>
 #include <optional>

@@ -1,7 +1,7 @@
 #include "engine/simulation/message_text.h"
 
 #include "engine/common/wire/codec.h"
-#include "engine/common/wire/describe_message.h"
+#include "engine/common/wire/descriptions.h"
 #include "engine/common/wire/envelope.h"
 
 #include <cstdint>

@@ -1,8 +1,8 @@
 #include "engine/simulation/operator_stream.h"
 
 #include "engine/common/env/sim/world.h"
-#include "engine/common/model/job.h"
-#include "engine/common/model/job_rules.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/job/job_rules.h"
 #include "engine/connectors/source/source.h"
 #include "engine/connectors/source/time_check.h"
 #include "engine/common/wire/record_codec.h"

@@ -3,7 +3,7 @@
 // reference is one state that is given record after record: no frame, shard, checkpoint or crash
 // takes part in it. Whether the operators themselves are right is for other tests.
 #include "engine/job/archive/results.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/simulation/random_stream.h"
 
 #include <functional>

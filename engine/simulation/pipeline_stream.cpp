@@ -1,7 +1,7 @@
 #include "engine/simulation/pipeline_stream.h"
 
-#include "engine/common/model/key_hash.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/stage/local_run.h"
 #include "engine/query/pipeline/star_join.h"

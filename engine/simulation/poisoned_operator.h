@@ -5,8 +5,8 @@
 #include "engine/common/env/env.h"
 #include "engine/common/env/operator_watch.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/dead_letter.h"
-#include "engine/common/model/operator_spec.h"
+#include "engine/common/model/rows/dead_letter.h"
+#include "engine/common/model/job/operator_spec.h"
 #include "engine/simulation/random_stream.h"
 
 #include <cstdint>

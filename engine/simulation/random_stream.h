@@ -4,7 +4,7 @@
 // numbers, so that sums are exact in whatever order shards add them. Pure.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/split_mix.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/connectors/source/input_time.h"
 
 #include <cstdint>

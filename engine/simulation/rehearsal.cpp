@@ -324,7 +324,7 @@ private:
         if (!heard.ok()) return;
         const auto* reply = std::get_if<CommandReply>(&*heard);
         if (reply != nullptr && !reply->ok && asked_.contains(reply->id) && !failed_)
-            failed_ = Error{reply->code, reply->message};
+            failed_ = reply->error();
     }
 
     // What the nodes have to do in this second, with the shards where they are now.

@@ -10,7 +10,7 @@
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/command.h"
 #include "engine/common/model/drill.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,7 +1,7 @@
 #pragma once
 // What a simulated engine reads besides a steady file: a source that pauses, or the buffer boxes of
 // an earlier run.
-#include "engine/job/archive/replay_source.h"
+#include "engine/job/archive/replay/replay_source.h"
 #include "engine/simulation/random_stream.h"
 #include "engine/simulation/sim_engine.h"
 

@@ -4,7 +4,7 @@
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/common/env/sim/faults.h"
 #include "engine/common/env/sim/world.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/simulation/absences.h"
 #include "engine/simulation/bit_rot.h"
 #include "engine/simulation/cluster_shape.h"

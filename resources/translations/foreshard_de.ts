@@ -4,6 +4,18 @@
 <TS version="2.1" language="de">
 <context>
     <name>console</name>
+    <message><source>■ job paused</source><translation>■ Job angehalten</translation></message>
+    <message><source>Start a cluster</source><translation>Cluster starten</translation></message>
+    <message><source>Choose New cluster, or run: foreshard start</source><translation>Wählen Sie Neuer Cluster, oder führen Sie aus: foreshard start</translation></message>
+    <message><source>Declare tables, write a query, and choose Deploy.</source><translation>Tabellen deklarieren, eine Abfrage schreiben und bereitstellen.</translation></message>
+    <message><source>Watch it</source><translation>Beobachten</translation></message>
+    <message><source>The Overview says whether the job keeps up, and if not, why.</source><translation>Die Übersicht sagt, ob der Job Schritt hält, und wenn nicht, warum.</translation></message>
+    <message><source>Change it</source><translation>Ändern</translation></message>
+    <message><source>Edit the SQL and deploy it again. No row is lost.</source><translation>Das SQL bearbeiten und erneut bereitstellen. Keine Zeile geht verloren.</translation></message>
+    <message><source>Back it up</source><translation>Sichern</translation></message>
+    <message><source>Choose Back up the job while it runs.</source><translation>Den Job sichern, während er läuft.</translation></message>
+    <message><source>Pause</source><translation>Anhalten</translation></message>
+    <message><source>Pause the job</source><translation>Job anhalten</translation></message>
     <message><source>All shards have an interval of %1, so separate intervals save nothing now.</source><translation>Alle Shards haben ein Intervall von %1; getrennte Intervalle sparen daher zurzeit nichts.</translation></message>
     <message><source>The job appears here when a leader is elected</source><translation>Der Job erscheint hier, sobald ein Leader gewählt ist</translation></message>
     <message><source>✕ no leader</source><translation>✕ kein Leader</translation></message>
@@ -155,8 +167,8 @@
     <message><source>Roll back</source><translation>Zurückrollen</translation></message>
     <message><source>Roll back…</source><translation>Zurückrollen…</translation></message>
     <message><source>Change the number of partitions</source><translation>Zahl der Partitionen ändern</translation></message>
-    <message><source>Rescale</source><translation>Skalieren</translation></message>
-    <message><source>Rescale…</source><translation>Skalieren…</translation></message>
+    <message><source>Repartition</source><translation>Neu partitionieren</translation></message>
+    <message><source>Repartition…</source><translation>Neu partitionieren…</translation></message>
     <message><source>Back up the job</source><translation>Job sichern</translation></message>
     <message><source>Back up</source><translation>Sichern</translation></message>
     <message><source>The sources pause briefly. The backup is written to the data directory of one of the machines.</source><translation>Die Quellen pausieren kurz. Die Sicherung wird in das Datenverzeichnis einer der Maschinen geschrieben.</translation></message>
@@ -196,13 +208,13 @@
     <message><source>Returns the job to the selected earlier version</source><translation>Setzt den Job auf die gewählte frühere Version zurück</translation></message>
     <message><source>This version is defined by flags, which only the machines store.</source><translation>Diese Version ist durch Optionen definiert, die nur die Maschinen speichern.</translation></message>
     <message><source>Versions and rollback</source><translation>Versionen und Zurückrollen</translation></message>
-    <message><source>Rescale the job: number of partitions…</source><translation>Job skalieren: Zahl der Partitionen…</translation></message>
+    <message><source>Repartition the job…</source><translation>Job neu partitionieren…</translation></message>
     <message><source>Edit and deploy the job…</source><translation>Job bearbeiten und bereitstellen…</translation></message>
     <message><source>Write and deploy a job…</source><translation>Job schreiben und bereitstellen…</translation></message>
     <message><source>This job is defined by flags. Change it with foreshard cluster settings.</source><translation>Dieser Job ist durch Optionen definiert. Ändern Sie ihn mit foreshard cluster settings.</translation></message>
     <message><source>The engine was killed, and is being restarted.</source><translation>Die Engine wurde beendet und wird neu gestartet.</translation></message>
     <message><source>The engine was killed, and was restarted automatically. Restarts: %1</source><translation>Die Engine wurde beendet und automatisch neu gestartet. Neustarts: %1</translation></message>
-    <message><source>The job is stopped, and reads no input.</source><translation>Der Job ist gestoppt und liest keine Eingaben.</translation></message>
+    <message><source>The job is paused, and reads no input.</source><translation>Der Job ist angehalten und liest keine Eingaben.</translation></message>
     <message><source>%1 ago</source><translation>vor %1</translation></message>
     <message><source>%1 at %2 UTC: %3</source><translation>%1 um %2 UTC: %3</translation></message>
     <message><source>%1 is catching up</source><translation>%1 holt auf</translation></message>
@@ -374,7 +386,7 @@
     <message><source>Invite…</source><translation>Einladen…</translation></message>
     <message><source>Its invitation is deleted from this computer, but is not revoked.</source><translation>Ihre Einladung wird von diesem Rechner gelöscht, aber nicht widerrufen.</translation></message>
     <message><source>Its machines on this computer stop. The job and its state are kept, and continue at the next start.</source><translation>Seine Maschinen auf diesem Rechner stoppen. Der Job und sein Zustand bleiben erhalten und werden beim nächsten Start fortgesetzt.</translation></message>
-    <message><source>Job stopped</source><translation>Job gestoppt</translation></message>
+    <message><source>Job paused</source><translation>Job angehalten</translation></message>
     <message><source>Jobs</source><translation>Jobs</translation></message>
     <message><source>Key folder</source><translation>Schlüsselordner</translation></message>
     <message><source>Kill</source><translation>Hart beenden</translation></message>
@@ -563,7 +575,7 @@
     <message><source>Release savepoint “%1”</source><translation>Savepoint „%1“ freigeben</translation></message>
     <message><source>Release…</source><translation>Freigeben…</translation></message>
     <message><source>Restorable until newer checkpoints replace it. Pin it to keep it.</source><translation>Wiederherstellbar, bis neuere Checkpoints ihn ersetzen. Als Savepoint bleibt er erhalten.</translation></message>
-    <message><source>Restore %1 to savepoint “%2”</source><translation>%1 aus Savepoint „%2“ wiederherstellen</translation></message>
+    <message><source>Rewind %1 to savepoint “%2”</source><translation>%1 auf Savepoint „%2“ zurücksetzen</translation></message>
     <message><source>Savepoint</source><translation>Savepoint</translation></message>
     <message><source>Savepoints keep %1 on disk</source><translation>Savepoints belegen %1</translation></message>
     <message><source>Savepoints, newest first</source><translation>Savepoints, neueste zuerst</translation></message>
@@ -572,7 +584,7 @@
     <message><source>Status</source><translation>Status</translation></message>
     <message><source>The checkpoint and all later records stay on disk until the savepoint is released, even beyond the retention limits.</source><translation>Der Checkpoint und alle späteren Records bleiben bis zur Freigabe des Savepoints auf der Platte, auch über die Aufbewahrungsgrenzen hinaus.</translation></message>
     <message><source>The shard replays every record after that checkpoint.</source><translation>Der Shard wendet jeden Record nach diesem Checkpoint erneut an.</translation></message>
-    <message><source>These savepoints cannot be restored afterwards: %1.</source><translation>Diese Savepoints sind danach nicht mehr wiederherstellbar: %1.</translation></message>
+    <message><source>These savepoints cannot be used afterwards: %1.</source><translation>Diese Savepoints sind danach nicht mehr verwendbar: %1.</translation></message>
     <message><source>This cannot be undone. Retention can then delete up to %1.</source><translation>Das lässt sich nicht rückgängig machen. Danach können bis zu %1 gelöscht werden.</translation></message>
     <message><source>This checkpoint has just expired, so the restore will be refused. Create a savepoint to keep a checkpoint.</source><translation>Dieser Checkpoint ist gerade verfallen; die Wiederherstellung wird abgelehnt. Ein Savepoint behält einen Checkpoint.</translation></message>
     <message><source>This engine version does not report which checkpoints it retains.</source><translation>Diese Version der Engine meldet nicht, welche Checkpoints sie aufbewahrt.</translation></message>
@@ -821,7 +833,7 @@
     <message><source>Plans may place shards on the node again.</source><translation>Pläne dürfen dem Knoten wieder Shards zuteilen.</translation></message>
     <message><source>The node keeps its shards and gets no new ones.</source><translation>Der Knoten behält seine Shards und bekommt keine neuen.</translation></message>
     <message><source>Balance all %1 nodes</source><translation>Alle %1 Knoten ausgleichen</translation></message>
-    <message><source>Rescale from %1 to %2 shards</source><translation>Von %1 auf %2 Shards umstellen</translation></message>
+    <message><source>Reshard from %1 to %2 shards</source><translation>Von %1 auf %2 Shards umstellen</translation></message>
     <message><source>Cancel the latest plan</source><translation>Den neuesten Plan abbrechen</translation></message>
     <message><source>Completed steps stay in effect.</source><translation>Abgeschlossene Schritte bleiben bestehen.</translation></message>
     <message><source>No shard changes.</source><translation>Kein Shard ändert sich.</translation></message>
@@ -1549,14 +1561,14 @@
     <message><source>Search by</source><translation>Suchen nach</translation></message>
     <message><source>Select a shard first: click its card, or use the arrow keys.</source><translation>Erst einen Shard wählen: mit einem Klick auf seine Karte oder den Pfeilen.</translation></message>
     <message><source>Select several shards</source><translation>Mehrere Shards auswählen</translation></message>
-    <message><source>Restore %1 to checkpoint %2</source><translation>%1 auf Checkpoint %2 zurücksetzen</translation></message>
+    <message><source>Rewind %1 to checkpoint %2</source><translation>%1 auf Checkpoint %2 zurücksetzen</translation></message>
     <message><source>Set for all shards</source><translation>Für alle Shards setzen</translation></message>
     <message><source>Set interval…</source><translation>Intervall setzen…</translation></message>
-    <message><source>Restore</source><translation>Zurücksetzen</translation></message>
+    <message><source>Rewind the shard</source><translation>Shard zurücksetzen</translation></message>
     <message><source>Set the interval of %1 to %2</source><translation>Intervall von %1 auf %2 setzen</translation></message>
     <message><source>Set the interval policy to %1</source><translation>Intervallstrategie setzen: %1</translation></message>
     <message><source>Set the interval…</source><translation>Intervall setzen…</translation></message>
-    <message><source>Restore…</source><translation>Zurücksetzen…</translation></message>
+    <message><source>Rewind…</source><translation>Zurücksetzen…</translation></message>
     <message><source>Severity</source><translation>Schwere</translation></message>
     <message><source>Shard</source><translation>Shard</translation></message>
     <message><source>shard %1</source><translation>Shard %1</translation></message>
@@ -2006,7 +2018,7 @@
     <message><source>Only shards of the same stage can be merged.</source><translation>Nur Shards derselben Stufe lassen sich zusammenführen.</translation></message>
     <message><source>The shard that logs the source cannot be split.</source><translation>Der Shard, der die Quelle protokolliert, lässt sich nicht teilen.</translation></message>
     <message><source>%1 of stage %2</source><translation>%1 der Stufe %2</translation></message>
-    <message><source>Rescale each stage to %1 shards</source><translation>Jede Stufe auf %1 Shards skalieren</translation></message>
+    <message><source>Reshard each stage to %1 shards</source><translation>Jede Stufe auf %1 Shards umstellen</translation></message>
     <message><source>Stage: %1</source><translation>Stufe: %1</translation></message>
     <message><source>In/s</source><translation>Ein/s</translation></message>
     <message><source>Rows in</source><translation>Zeilen ein</translation></message>
@@ -2198,7 +2210,7 @@
     <message><source>Show only this partition</source><translation>Nur diese Partition zeigen</translation></message>
     <message><source>Show all partitions</source><translation>Alle Partitionen zeigen</translation></message>
     <message><source>Select a partition, or the next one</source><translation>Eine Partition oder die nächste auswählen</translation></message>
-    <message><source>Rescale each stage of each partition to %1 shards</source><translation>Jede Stufe jeder Partition auf %1 Shards bringen</translation></message>
+    <message><source>Reshard each stage of each partition to %1 shards</source><translation>Jede Stufe jeder Partition auf %1 Shards bringen</translation></message>
     <message><source>Rebalance…</source><translation>Neu verteilen…</translation></message>
     <message><source>Reads %1.</source><translation>Liest %1.</translation></message>
     <message><source>Pinned</source><translation>Fixiert</translation></message>
@@ -2291,22 +2303,10 @@
 </context>
 <context>
     <name>engine</name>
-    <message><source>Caught up, but %1</source><translation>Aufgeholt, aber %1</translation></message>
-    <message><source>Stalled: %1</source><translation>Steht: %1</translation></message>
-    <message><source>Results wait: %1</source><translation>Ergebnisse warten: %1</translation></message>
-    <message><source>State unknown: %1</source><translation>Zustand unbekannt: %1</translation></message>
-    <message><source>%1 behind and growing: %2</source><translation>%1 Rückstand, wachsend: %2</translation></message>
-    <message><source>%1 behind and growing</source><translation>%1 Rückstand, wachsend</translation></message>
-    <message><source>%1 behind, caught up in about %2: %3</source><translation>%1 Rückstand, aufgeholt in etwa %2: %3</translation></message>
-    <message><source>%1 behind: %2</source><translation>%1 Rückstand: %2</translation></message>
-    <message><source>%1() in line %L2 takes %3 of the time</source><translation>%1() in Zeile %L2 braucht %3 der Zeit</translation></message>
-    <message><source>writing to the sink %1 takes %2 of the time</source><translation>das Schreiben in die Senke %1 braucht %2 der Zeit</translation></message>
-    <message><source>%1 waits for a processor %2 of the time</source><translation>%1 wartet %2 der Zeit auf einen Prozessor</translation></message>
-    <message><source>results were up to %1 late</source><translation>Ergebnisse kamen bis zu %1 zu spät</translation></message>
+    <message><source>Paused</source><translation>Angehalten</translation></message>
     <message><source>no effect on results was measured</source><translation>keine Auswirkung auf Ergebnisse gemessen</translation></message>
     <message><source>safe to stop now</source><translation>jetzt sicher zu stoppen</translation></message>
     <message><source>safe to stop after a handover</source><translation>nach einer Übergabe sicher zu stoppen</translation></message>
-    <message><source>not safe to stop: %1</source><translation>nicht sicher zu stoppen: %1</translation></message>
     <message><source>division by zero</source><translation>Division durch null</translation></message>
     <message><source>engine</source><translation>Engine</translation></message>
     <message><source>live</source><translation>aktiv</translation></message>
@@ -2315,155 +2315,31 @@
     <message><source>change settings</source><translation>Einstellungen geändert</translation></message>
     <message><source>command line</source><translation>Kommandozeile</translation></message>
     <message><source>deploy SQL</source><translation>SQL bereitstellen</translation></message>
-    <message><source>roll back to version %1</source><translation>auf Version %1 zurückrollen</translation></message>
     <message><source>back up the job</source><translation>Job sichern</translation></message>
-    <message><source>stop the job</source><translation>Job stoppen</translation></message>
+    <message><source>pause the job</source><translation>Job anhalten</translation></message>
     <message><source>resume the job</source><translation>Job fortsetzen</translation></message>
-    <message><source>version %1 is running</source><translation>Version %1 läuft</translation></message>
     <message><source>the partitions are starting</source><translation>die Partitionen starten</translation></message>
-    <message><source>the job has stopped</source><translation>der Job wurde gestoppt</translation></message>
+    <message><source>the job is paused</source><translation>der Job ist angehalten</translation></message>
     <message><source>the job has resumed</source><translation>der Job wurde fortgesetzt</translation></message>
-    <message><source>the backup is on machine %1 in %2</source><translation>die Sicherung liegt auf Maschine %1 in %2</translation></message>
     <message><source>the cluster has no job yet</source><translation>der Cluster hat noch keinen Job</translation></message>
-    <message><source>%1 (dry run)</source><translation>%1 (Vorschau)</translation></message>
-    <message><source>%1 at %2 UTC, on %3</source><translation>%1 um %2 UTC, auf %3</translation></message>
-    <message><source>%1 cannot be read: %2: retrying</source><translation>%1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>
-    <message><source>%1 shard map changes are already waiting for the disk: try again in a moment</source><translation>%1 Änderungen der Shard-Karte warten schon auf die Platte: gleich wiederholen</translation></message>
-    <message><source>%1 is not responding: it is down, or a key is not allowed: check its log; nothing is lost, but shards pause when their output buffers are full</source><translation>%1 antwortet nicht: die Senke ist ausgefallen, oder ein Schlüssel ist nicht erlaubt: ihr Log prüfen; nichts geht verloren, doch Shards halten an, wenn ihre Ausgabepuffer voll sind</translation></message>
-    <message><source>%1 is not responding: it is not running or is unreachable: start it; nothing is lost, but shards pause when their output buffers are full</source><translation>%1 antwortet nicht: sie läuft nicht oder ist nicht erreichbar: starten; nichts geht verloren, doch Shards halten an, wenn ihre Ausgabepuffer voll sind</translation></message>
-    <message><source>%1 is frozen for %2</source><translation>%1 ist für %2 eingefroren</translation></message>
-    <message><source>%1 failed %2 times and stops the engine: %3</source><translation>%1 scheiterte %2 mal und stoppt die Engine: %3</translation></message>
-    <message><source>%1 follows in term %2: %3</source><translation>%1 folgt in Term %2: %3</translation></message>
-    <message><source>%1 frames WERE LOST</source><translation>%1 Frames SIND VERLOREN</translation></message>
-    <message><source>%1 is cordoned: it receives shards only by explicit moves</source><translation>%1 ist gesperrt: er bekommt Shards nur durch ausdrückliche Umzüge</translation></message>
-    <message><source>%1 gives %2 of its slots to %3 on %4</source><translation>%1 gibt %2 seiner Slots an %3 auf %4</translation></message>
-    <message><source>%1 is written to the dead-letter log after %2 attempts: %3</source><translation>%1 kommt nach %2 Versuchen ins Dead-Letter-Log: %3</translation></message>
-    <message><source>%1 handed over leadership</source><translation>%1 hat die Führung übergeben</translation></message>
-    <message><source>%1 is forecast to reach %2 of capacity</source><translation>%1 erreicht laut Prognose %2 seiner Kapazität</translation></message>
-    <message><source>%1 has exited: restarting it</source><translation>%1 ist beendet: er wird neu gestartet</translation></message>
-    <message><source>%1 has exited</source><translation>%1 ist beendet</translation></message>
-    <message><source>%1 has no valid checkpoint left: it restarts from empty state and needs every frame from 1 on</source><translation>%1 hat keinen gültigen Checkpoint mehr: er beginnt mit leerem Zustand und braucht jeden Frame ab 1</translation></message>
-    <message><source>%1 has no leader: the cluster is rebalancing or has lost a broker: waiting</source><translation>%1 hat keinen Leader: der Cluster verteilt neu oder hat einen Broker verloren: es wird gewartet</translation></message>
-    <message><source>%1 has only one slot: move it to a node of its own, or spread its key with `isolate KEY --over 2`</source><translation>%1 hat nur einen Slot: auf einen eigenen Knoten verschieben oder die Records seines Schlüssels mit `isolate KEY --over 2` verteilen</translation></message>
-    <message><source>%1 has taken over the state of %2</source><translation>%1 hat den Zustand von %2 übernommen</translation></message>
-    <message><source>%1 is valid again: it was repaired</source><translation>%1 gilt wieder: er wurde repariert</translation></message>
-    <message><source>%1 is at epoch %2: another command has moved it: check its current owner</source><translation>%1 ist bei Epoche %2: ein anderer Befehl hat ihn verschoben: den aktuellen Besitzer prüfen</translation></message>
-    <message><source>%1 recovered in %2 ms (%3): %4 records replayed</source><translation>%1 ist nach %2 ms zurück (%3): Replay von %4 Records</translation></message>
-    <message><source>%1 is already being moved or restored: wait until that finishes</source><translation>%1 wird schon verschoben oder zurückgesetzt: warten, bis das fertig ist</translation></message>
-    <message><source>%1 is already being moved, restored, split or merged: wait until that finishes</source><translation>%1 wird schon verschoben, geladen, geteilt oder zusammengelegt: warten, bis das fertig ist</translation></message>
-    <message><source>%1 is being split or merged: wait until that finishes</source><translation>%1 wird gerade geteilt oder zusammengelegt: warten, bis das fertig ist</translation></message>
-    <message><source>%1 is already restarting: wait until it is up</source><translation>%1 wird schon neu gestartet: warten, bis er läuft</translation></message>
-    <message><source>%1 is down: %2, its standbys take over</source><translation>%1 ist ausgefallen: %2, seine Standbys übernehmen</translation></message>
-    <message><source>%1 is down: %2: %3 shards fail over to their standbys</source><translation>%1 ist ausgefallen: %2: %3 Shards wechseln auf ihre Standbys</translation></message>
-    <message><source>%1 has a newer term</source><translation>%1 ist in einem neueren Term</translation></message>
-    <message><source>%1 is invalid, so the previous one is used: %2</source><translation>%1 gilt nicht mehr, es zählt der davor: %2</translation></message>
-    <message><source>%1 was killed: %2 shards are forecast to recover within %3</source><translation>%1 wird abrupt beendet: laut Prognose sind %2 Shards in %3 wiederhergestellt</translation></message>
-    <message><source>%1 is live on %2 after a pause of %3 ms, committed at index %4</source><translation>%1 ist aktiv auf %2 nach %3 ms Pause, festgeschrieben bei Index %4</translation></message>
-    <message><source>%1 is merged and removed</source><translation>%1 ist zusammengelegt und weg</translation></message>
-    <message><source>%1 is restored to %2 at epoch %3, requested by %4</source><translation>%1 ist zurückgesetzt auf %2 in Epoche %3, Auftrag von %4</translation></message>
-    <message><source>%1 is still being merged: wait until that finishes</source><translation>%1 wird noch zusammengelegt: warten, bis das fertig ist</translation></message>
-    <message><source>%1 is the leader</source><translation>%1 führt</translation></message>
-    <message><source>%1 leads in term %2: %3</source><translation>%1 führt in Term %2: %3</translation></message>
-    <message><source>%1 lookups are already waiting: try again in a moment</source><translation>es warten schon %1 Suchen: gleich wiederholen</translation></message>
-    <message><source>%1 is uncordoned</source><translation>%1 ist freigegeben</translation></message>
     <message><source>1 merge</source><translation>1 Zusammenlegung</translation></message>
-    <message><source>%1 min earlier</source><translation>%1 min davor</translation></message>
-    <message><source>1 move and %1</source><translation>1 Umzug und %1</translation></message>
-    <message><source>%1 of %2 has just expired: use a later one</source><translation>%1 von %2 ist eben abgelaufen: einen späteren nehmen</translation></message>
-    <message><source>%1 of %2 predates a split or merge: use a later one</source><translation>%1 von %2 ist älter als die letzte Teilung oder Zusammenlegung: einen späteren nehmen</translation></message>
-    <message><source>%1 of the last %2 plans helped: the busiest node's load was %3 % lower</source><translation>%1 der letzten %2 Pläne halfen: der vollste Knoten hatte %3 % weniger zu tun</translation></message>
-    <message><source>%1 of the last %2 plans helped: the busiest node's load was %3 % higher</source><translation>%1 der letzten %2 Pläne halfen: der vollste Knoten hatte %3 % mehr zu tun</translation></message>
-    <message><source>%1 of backlog; %2</source><translation>%1 Rückstand; %2</translation></message>
-    <message><source>%1 consecutive plans were ineffective</source><translation>%1 Pläne nacheinander waren unwirksam</translation></message>
-    <message><source>%1 consecutive plans were refused</source><translation>%1 Pläne nacheinander wurden abgelehnt</translation></message>
-    <message><source>%1 problems, the first in %2 at %3: %4: `foreshard verify --data` lists them all</source><translation>%1 Probleme, das erste in %2 bei %3: %4: `foreshard verify --data` listet alle auf</translation></message>
-    <message><source>  lag: %1 records; %2 to replay if its node had failed</source><translation>  %1 Records im Rückstand, %2 erneut anzuwenden bei einem Ausfall des Knotens</translation></message>
-    <message><source>%1 s earlier</source><translation>%1 s davor</translation></message>
-    <message><source>%1 is not responding: restarting it</source><translation>%1 antwortet nicht: er wird neu gestartet</translation></message>
-    <message><source>%1 is not responding</source><translation>%1 antwortet nicht</translation></message>
-    <message><source>%1 shards have unapplied records, %2 have no final checkpoint</source><translation>%1 Shards sind nicht bis zum Ende angewendet, %2 haben davon keinen Checkpoint</translation></message>
-    <message><source>%1 shards recovered in %2 (forecast %3): detection %4, load %5, replay %6 for %7 records; %8</source><translation>%1 Shards nach %2 zurück (Prognose %3): erkannt %4, geladen %5, Replay %6 mit insgesamt %7 Records; %8</translation></message>
-    <message><source>%1 shards recovered in %2 (forecast %3, missing the target of %4): detection %5, load %6, replay %7 for %8 records; %9</source><translation>%1 Shards erst nach %2 zurück (Prognose %3, Ziel von %4 verfehlt): erkannt %5, geladen %6, Replay %7 mit insgesamt %8 Records; %9</translation></message>
-    <message><source>%1 shards recovered in %2 (forecast %3, target %4): detection %5, load %6, replay %7 for %8 records; %9</source><translation>%1 Shards nach %2 zurück (Prognose %3, Ziel %4): erkannt %5, geladen %6, Replay %7 mit insgesamt %8 Records; %9</translation></message>
-    <message><source>%1 shares its only slot round-robin with %2 on %3</source><translation>%1 teilt die Records seines einzigen Slots mit %2 auf %3</translation></message>
     <message><source>1 split</source><translation>1 Teilung</translation></message>
-    <message><source>1 split and %1</source><translation>1 Teilung und %1</translation></message>
-    <message><source>%1 stands for election in term %2: %3</source><translation>%1 kandidiert in Term %2: %3</translation></message>
-    <message><source>%1 stays where it is</source><translation>%1 bleibt, wo er ist</translation></message>
-    <message><source>%1 is not moved: %2</source><translation>%1 bleibt: %2</translation></message>
-    <message><source>%1 is not accepting rows: %2; nothing is lost, but shards pause when their output buffers are full</source><translation>%1 nimmt keine Zeilen an: %2; nichts geht verloren, doch Shards halten an, wenn ihre Ausgabepuffer voll sind</translation></message>
-    <message><source>%1 takes over the slots and the state of %2</source><translation>%1 übernimmt Slots und Zustand von %2</translation></message>
-    <message><source>%1 has since been changed by a later plan or a recovery: undo the later change first, or move the shard</source><translation>%1 wurde seither geändert, durch einen späteren Plan oder eine Wiederherstellung: erst das Spätere rückgängig machen, oder den Shard verschieben</translation></message>
-    <message><source>%1 was restarted (%2), %3 shards are being restored</source><translation>%1 wurde neu gestartet (%2), %3 Shards werden geladen</translation></message>
-    <message><source>%1 was restarted (%2), 1 shard is being restored</source><translation>%1 wurde neu gestartet (%2), 1 Shard wird geladen</translation></message>
-    <message><source>%1 was restarted (%2), and has no shards to restore</source><translation>%1 wurde neu gestartet (%2) und hat keinen Shard zu laden</translation></message>
-    <message><source>%1 was restarted: %2</source><translation>%1 wurde neu gestartet: %2</translation></message>
-    <message><source>recent restores took %1 before any replay; the target is %2: check the checkpoint storage, or raise the target</source><translation>die letzten Wiederherstellungen brauchten schon ohne Nachspielen %1; das Ziel ist %2: den Checkpoint-Speicher prüfen oder das Ziel anheben</translation></message>
-    <message><source>%1 would take %2 to recover if %3 failed now; the target is %4: its backlog is %5: move or split shards, add nodes, or add a standby</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 jetzt aus; das Ziel ist %4: sein Rückstand beträgt %5: Shards verschieben oder teilen, Knoten oder einen Standby hinzufügen</translation></message>
-    <message><source>%1 would take %2 to recover if %3 failed; the target is %4</source><translation>%1 bräuchte %2 zur Wiederherstellung, fiele %3 aus; das Ziel ist %4</translation></message>
-    <message><source>%1 would recover in %2, %3 was forecast</source><translation>%1 wäre in %2 wiederhergestellt, Prognose %3</translation></message>
-    <message><source>%1 would recover in %2, %3 was forecast, and without its standby in %4</source><translation>%1 wäre in %2 wiederhergestellt, Prognose %3, ohne Standby in %4</translation></message>
-    <message><source>%1 would recover within %2 without its standby, and has for five minutes</source><translation>%1 wäre seit fünf Minuten auch ohne Standby in %2 zurück</translation></message>
-    <message><source>%1, about %2 ms</source><translation>%1, etwa %2 ms</translation></message>
-    <message><source>%1, committed at index %2</source><translation>%1, festgeschrieben bei Index %2</translation></message>
-    <message><source>%1, expecting version %2</source><translation>%1, erwartet Version %2</translation></message>
-    <message><source>    %1-%2-%3 %4 %5: %6</source><translation>    %1-%2-%3 %4 %5: %6</translation></message>
-    <message><source>%1: %2 requests `%3`, which reduces it to %4</source><translation>%1: %2 verlangt `%3`, das bringt es auf %4</translation></message>
-    <message><source>%1: %2 to %3, %4</source><translation>%1: %2 → %3, %4</translation></message>
-    <message><source>%1: %2 to %3, requested by %4</source><translation>%1: %2 → %3, Auftrag von %4</translation></message>
-    <message><source>%1: %2 to %3, replaying at most %4 records</source><translation>%1: %2 → %3, Replay von höchstens %4 Records</translation></message>
-    <message><source>%1: `%2` would reduce it to %3: `accept` proposal %4, or apply proposals automatically with `balance auto`</source><translation>%1: `%2` brächte es auf %3: Vorschlag %4 mit `accept` annehmen oder Vorschläge mit `balance auto` automatisch anwenden</translation></message>
-    <message><source>%1: checkpoint requested; an unchanged state is written at most once more</source><translation>%1: Checkpoint verlangt; ein unveränderter Zustand wird höchstens noch einmal geschrieben</translation></message>
-    <message><source>%1: standby on</source><translation>%1: Standby an</translation></message>
-    <message><source>%1: interval automatic</source><translation>%1: Intervall automatisch</translation></message>
-    <message><source>%1: it is already on %2</source><translation>%1: schon auf %2</translation></message>
-    <message><source>%1: standby off</source><translation>%1: Standby aus</translation></message>
-    <message><source>%1: predicted %2 of a node</source><translation>%1: Prognose %2 eines Knotens</translation></message>
-    <message><source>%1: predicted %2 of a node, close to %3</source><translation>%1: Prognose %2 eines Knotens, nahe bei %3</translation></message>
-    <message><source>%1: predicted %2 of a node, %3 times the mean shard</source><translation>%1: Prognose %2 eines Knotens, %3 mal der mittlere Shard</translation></message>
-    <message><source>%1: predicted %2 of a node, %3 times the mean shard, close to %4</source><translation>%1: Prognose %2 eines Knotens, %3 mal der mittlere Shard, nahe bei %4</translation></message>
-    <message><source>%1: standby follows --standby</source><translation>%1: Standby, wie --standby sagt</translation></message>
-    <message><source>%1: the planner now only proposes; `balance auto` resumes automatic plans</source><translation>%1: der Planer schlägt ab jetzt nur noch vor; `balance auto` schaltet automatische Pläne wieder ein</translation></message>
-    <message><source>%1: no such shard: see `shards`</source><translation>%1: diesen Shard gibt es nicht</translation></message>
-    <message><source>%1; no shards moved, because the node was slow but alive</source><translation>%1; seine Shards blieben, denn er war nur langsam</translation></message>
     <message><source>JetStream is disabled or not ready</source><translation>JetStream ist nicht eingeschaltet oder nicht bereit</translation></message>
-    <message><source>Kafka at %1 is not responding: %2: waiting</source><translation>Kafka unter %1 antwortet nicht: %2: es wird gewartet</translation></message>
-    <message><source>NATS at %1 is not responding: %2: check the address, and that the server is running</source><translation>NATS unter %1 antwortet nicht: %2: die Adresse prüfen, und ob der Server läuft</translation></message>
-    <message><source>a Kafka broker is not responding: %1: waiting</source><translation>ein Kafka-Broker antwortet nicht: %1: es wird gewartet</translation></message>
     <message><source>a required field appears twice</source><translation>ein verlangtes Feld steht zweimal da</translation></message>
     <message><source>a longer interval would retain too many bytes in the buffer box</source><translation>ein längeres ließe zu viele Bytes in der Box</translation></message>
     <message><source>limited by the interval of a shard with less load</source><translation>begrenzt durch das Intervall eines Shards mit weniger Last</translation></message>
     <message><source>a plan of one step</source><translation>ein Plan mit einem Schritt</translation></message>
-    <message><source>%1 rows from offset %2 on are in %3, their proof in %4</source><translation>%1 Zeilen ab Offset %2 stehen in %3, ihr Nachweis in %4</translation></message>
-    <message><source>a plan of %1 steps</source><translation>ein Plan mit %1 Schritten</translation></message>
     <message><source>a shorter interval would take too much of the node's time</source><translation>ein kürzeres nähme zu viel von der Zeit des Knotens</translation></message>
     <message><source>one of its steps was already applied</source><translation>ein Schritt davon war schon getan</translation></message>
-    <message><source>accept %1</source><translation>annehmen: %1</translation></message>
     <message><source>accepted</source><translation>angenommen</translation></message>
-    <message><source>No problems found: %1 records in %2 frames, %3 checkpoints, %4 files</source><translation>Keine Probleme gefunden: %1 Records in %2 Frames, %3 Checkpoints, %4 Dateien</translation></message>
-    <message><source>a new control log leader was elected after %1 ms</source><translation>nach %1 ms wurde ein neuer Leader des Control-Logs gewählt</translation></message>
     <message><source>as of its latest checkpoint</source><translation>Stand seines neuesten Checkpoints</translation></message>
     <message><source>assignment</source><translation>Zuweisung</translation></message>
     <message><source>at its end</source><translation>am Ende</translation></message>
     <message><source>auto</source><translation>automatisch</translation></message>
-    <message><source>balance the nodes: %1, about %2 ms</source><translation>Knoten ausgleichen: %1, etwa %2 ms</translation></message>
-    <message><source>start a plan: %1 are already in progress: wait, or cancel one</source><translation>es laufen schon %1 Pläne: warten oder einen abbrechen</translation></message>
-    <message><source>box %L1</source><translation>Box %L1</translation></message>
     <message><source>break-model</source><translation>Modell gestört</translation></message>
-    <message><source>break-model: %1</source><translation>Modell gestört: %1</translation></message>
     <message><source>break-model: in progress</source><translation>Modell gestört: läuft noch</translation></message>
-    <message><source>cancel %1</source><translation>abbrechen: %1</translation></message>
-    <message><source>cancel the move of %1: it is not moving, or already has its new owner: undo the move instead</source><translation>Umzug von %1: nicht unterwegs oder schon beendet: stattdessen rückgängig machen</translation></message>
-    <message><source>cancel: no such plan is in progress: see `plans`</source><translation>dieser Plan läuft nicht: die Pläne ansehen</translation></message>
-    <message><source>cancelled by %1 with %2 left</source><translation>abgebrochen von %1, mit noch %2</translation></message>
-    <message><source>cancelled by %1 with %2 left, of which %3 can no longer be stopped</source><translation>abgebrochen von %1, mit noch %2, davon %3 nicht mehr aufzuhalten</translation></message>
     <message><source>cannot be read</source><translation>nicht lesbar</translation></message>
     <message><source>checkpoint</source><translation>Checkpoint</translation></message>
-    <message><source>checkpoint %1 (frame %2, offset %3)</source><translation>Checkpoint %1 (Frame %2, Offset %3)</translation></message>
-    <message><source>checkpoint %1 of %2 is not retained: use one of %3; create a savepoint to keep a checkpoint</source><translation>Checkpoint %1 von %2 wird nicht aufbewahrt: einen von diesen nehmen: %3; ein Savepoint behält einen Checkpoint</translation></message>
-    <message><source>checkpoint of %1 at frame %2</source><translation>Checkpoint von %1 bei Frame %2</translation></message>
-    <message><source>checkpoint shard %L1</source><translation>Checkpoint Shard %L1</translation></message>
-    <message><source>checkpoints are failing verification and are retried with backoff: %1</source><translation>Checkpoints bestehen die Prüfung nicht und werden mit wachsender Pause neu versucht: %1</translation></message>
     <message><source>checkpoints are valid again</source><translation>Checkpoints sind wieder gültig</translation></message>
     <message><source>chunks</source><translation>Blöcke</translation></message>
     <message><source>close</source><translation>Ende</translation></message>
@@ -2471,57 +2347,28 @@
     <message><source>committing</source><translation>wird festgeschrieben</translation></message>
     <message><source>control</source><translation>Control</translation></message>
     <message><source>control resumed, and shards stay on their nodes</source><translation>Control macht weiter, und die Shards bleiben bei ihren Knoten</translation></message>
-    <message><source>cordon %1</source><translation>%1 sperren</translation></message>
-    <message><source>cordon: no node would be left for the shards: uncordon another one first</source><translation>es bliebe kein Knoten für die Shards: erst einen anderen freigeben</translation></message>
     <message><source>damage</source><translation>Schaden</translation></message>
-    <message><source>data directory %1</source><translation>Datenverzeichnis %1</translation></message>
-    <message><source>data directory %1, in use by %2</source><translation>Datenverzeichnis %1, in Gebrauch von %2</translation></message>
-    <message><source>data directory %1, not reloaded: %2</source><translation>Datenverzeichnis %1, nicht neu gelesen: %2</translation></message>
     <message><source>dead</source><translation>ausgefallen</translation></message>
-    <message><source>spread the records of %1 over %2</source><translation>Records von %1 auf %2 verteilen</translation></message>
-    <message><source>    based on: forecast %1 % (%2 to %3), actual %4 %, backlog %5 s</source><translation>    Grundlage: Prognose %1 % (%2 bis %3), Ist %4 %, Rückstand %5 s</translation></message>
     <message><source>decision</source><translation>Entscheidung</translation></message>
     <message><source>delay-box</source><translation>Stau Pufferbox</translation></message>
-    <message><source>delay-box %1: %2</source><translation>Stau Pufferbox %1: %2</translation></message>
-    <message><source>delay-box %1: in progress</source><translation>Stau Pufferbox %1: läuft noch</translation></message>
-    <message><source>delay-box %L1</source><translation>Stau Pufferbox %L1</translation></message>
     <message><source>disk</source><translation>Platte</translation></message>
     <message><source>done</source><translation>fertig</translation></message>
-    <message><source>drain %1</source><translation>%1 leeren</translation></message>
-    <message><source>drain %1: %2, about %3 ms</source><translation>%1 leeren: %2, etwa %3 ms</translation></message>
-    <message><source>drain %1: no other node can take its shards: start with more --nodes, or uncordon one with `cordon --lift`</source><translation>%1 leeren: kein anderer Knoten darf seine Shards nehmen: mit mehr --nodes starten oder einen wieder freigeben</translation></message>
-    <message><source>drain %1: shards are moving to it: wait until that finishes, or cancel it</source><translation>%1 leeren: Shards sind unterwegs zu ihm: warten, bis das fertig ist, oder es abbrechen</translation></message>
-    <message><source>drill %1</source><translation>Übung: %1</translation></message>
-    <message><source>drill %1 %2: the shard has no checkpoint yet: wait for one</source><translation>Übung: %1 %2: noch kein Checkpoint: auf einen warten</translation></message>
-    <message><source>drill %1: the control log has only one member: start the engine with --members 3; in a cluster, stop a machine</source><translation>Übung: %1: die Engine hat nur ein Mitglied des Control-Logs: mit --members 3 starten; im Cluster eine Maschine anhalten</translation></message>
-    <message><source>dry run: %1</source><translation>Vorschau: %1</translation></message>
-    <message><source>dry run: %1: restore to %2, replays %3 frames</source><translation>Vorschau: %1: zurück auf %2, Replay von %3 Frames</translation></message>
     <message><source>embedded engine</source><translation>eingebettete Engine</translation></message>
     <message><source>error</source><translation>Fehler</translation></message>
-    <message><source>the engine restarted after about %1 of downtime</source><translation>die Engine wurde nach etwa %1 Ausfallzeit neu gestartet</translation></message>
     <message><source>every record is applied and every shard is checkpointed</source><translation>jeder Record ist angewendet und jeder Shard gesichert</translation></message>
     <message><source>every shard meets the recovery target again</source><translation>jeder Shard hält das Wiederherstellungsziel wieder ein</translation></message>
-    <message><source>export to %1 failed: %2: choose another folder or free some space</source><translation>Export nach %1 gescheitert: %2: anderen Ordner wählen oder Platz schaffen</translation></message>
     <message><source>failed</source><translation>gescheitert</translation></message>
     <message><source>first start of this data directory</source><translation>erster Start dieses Datenverzeichnisses</translation></message>
-    <message><source>fixed: %1</source><translation>fest: %1</translation></message>
-    <message><source>flash sale: demand for %1 rises fivefold, for %2</source><translation>Blitzangebot: die Nachfrage nach %1 steigt auf das Fünffache, %2 lang</translation></message>
     <message><source>following</source><translation>folgt</translation></message>
-    <message><source>frames %1..%2 of %3 were deleted by retention: they cannot be replayed: use a later checkpoint</source><translation>die Frames %1 bis %2 von %3 gibt es nicht mehr, sie waren zu alt: einen späteren Checkpoint nehmen</translation></message>
     <message><source>freeze-node</source><translation>Stillstand Knoten</translation></message>
-    <message><source>freeze-node %1: %2</source><translation>Stillstand Knoten %1: %2</translation></message>
-    <message><source>freeze-node %1: in progress</source><translation>Stillstand Knoten %1: läuft noch</translation></message>
-    <message><source>freeze-node %L1</source><translation>Stillstand Knoten %L1</translation></message>
     <message><source>continues a line that was processed before it was complete</source><translation>geht weiter mit einer Zeile, die vor ihrem Ende gezählt wurde</translation></message>
     <message><source>high</source><translation>hoch</translation></message>
     <message><source>history</source><translation>Verlauf</translation></message>
     <message><source>history.sqlite is unreadable: past events and charts are missing, but no records: restore the file from a backup, or delete it</source><translation>history.sqlite ist nicht lesbar: frühere Ereignisse und Diagramme fehlen, aber kein Record: eine Kopie zurücklegen oder die Datei entfernen</translation></message>
-    <message><source>hot key: one customer requests %1 repeatedly, producing half of all records, for %2</source><translation>häufiger Schlüssel: ein Kunde fragt immer wieder nach %1, die Hälfte aller Records, %2 lang</translation></message>
     <message><source>  in the preceding minute:</source><translation>  in der Minute davor:</translation></message>
     <message><source>idle</source><translation>ruht</translation></message>
     <message><source>indented line does not match the pattern</source><translation>die eingerückte Zeile passt nicht zum Muster</translation></message>
     <message><source>info</source><translation>Info</translation></message>
-    <message><source>    previously: %1 (%2)</source><translation>    zuvor: %1 (%2)</translation></message>
     <message><source>input was deleted or damaged before it was read</source><translation>Eingabe war fort oder beschädigt, bevor sie gelesen war</translation></message>
     <message><source>time is too far in the future</source><translation>Zeit liegt zu weit in der Zukunft</translation></message>
     <message><source>a value does not fit the type of its column</source><translation>ein Wert passt nicht zum Typ seiner Spalte</translation></message>
@@ -2530,15 +2377,8 @@
     <message><source>message cannot be decoded with its schema</source><translation>Nachricht lässt sich mit ihrem Schema nicht dekodieren</translation></message>
     <message><source>partitioned-by value belongs to another partition: correct the producer, or create a new cluster with another partitioner or without partitioned-by</source><translation>Der Wert von partitioned-by gehört zu einer anderen Partition: Korrigieren Sie den Producer, oder erstellen Sie einen neuen Cluster mit einem anderen Partitioner oder ohne partitioned-by</translation></message>
     <message><source>integer above 2^53 cannot be represented exactly</source><translation>ganze Zahl über 2^53 lässt sich nicht genau halten</translation></message>
-    <message><source>interval policy %1</source><translation>Intervallstrategie %1</translation></message>
     <message><source>interval policy classes</source><translation>Intervallstrategie nach Klasse</translation></message>
-    <message><source>interval shard %L1 %2 ms</source><translation>Intervall von Shard %L1: %2 ms</translation></message>
-    <message><source>interval shard %L1 auto</source><translation>Intervall von Shard %L1: automatisch</translation></message>
-    <message><source>  interval changed: from %1 to %2 ms (%3)</source><translation>  Intervall geändert: von %1 auf %2 ms (%3)</translation></message>
-    <message><source>  interval: %1 (%2)</source><translation>  Intervall: %1 (%2)</translation></message>
-    <message><source>isolate %1: %2</source><translation>%1 isolieren: %2</translation></message>
     <message><source>the node had no shards</source><translation>er hatte keinen Shard</translation></message>
-    <message><source>no contact with %1 for %2</source><translation>%2 lang kein Kontakt zu %1</translation></message>
     <message><source>removed from the membership</source><translation>aus der Mitgliederliste entfernt</translation></message>
     <message><source>no leader is known</source><translation>kein Leader bekannt</translation></message>
     <message><source>the sink accepts rows again</source><translation>die Senke nimmt wieder Zeilen an</translation></message>
@@ -2548,99 +2388,45 @@
     <message><source>key field is missing</source><translation>das Schlüsselfeld fehlt</translation></message>
     <message><source>key is neither text nor a number</source><translation>der Schlüssel ist weder Text noch Zahl</translation></message>
     <message><source>key is not valid UTF-8</source><translation>der Schlüssel ist kein gültiges UTF-8</translation></message>
-    <message><source>transfer leadership to %1: started</source><translation>Übergabe der Führung an %1: gestartet</translation></message>
-    <message><source>machine %1 is killed and restarts</source><translation>Maschine %1 wird hart beendet und startet neu</translation></message>
-    <message><source>the worker of %1 is killed and restarts</source><translation>der Worker von %1 wird hart beendet und startet neu</translation></message>
-    <message><source>control resumed after %L1 ms</source><translation>Control lief nach %L1 ms wieder</translation></message>
-    <message><source>partition %L1 resumed on %2 after %L3 ms</source><translation>Partition %L1 lief nach %L3 ms auf %2 wieder</translation></message>
-    <message><source>%L1 of %L2 partitions kept running</source><translation>%L1 von %L2 Partitionen liefen weiter</translation></message>
     <message><source>the leading machine is killed and restarts</source><translation>die führende Maschine wird hart beendet und startet neu</translation></message>
-    <message><source>a new leader was elected after %1 ms, and control resumed after %2 ms</source><translation>ein neuer Leader war nach %1 ms gewählt, und Control lief nach %2 ms wieder</translation></message>
     <message><source>created a join token for nodes, valid for 24 hours</source><translation>Token für den Beitritt von Knoten erzeugt, 24 Stunden gültig</translation></message>
-    <message><source>remove machine %1: started; stop its process once it has left</source><translation>Entfernen der Maschine %1: gestartet; danach ihren Prozess beenden</translation></message>
     <message><source>kill-leader</source><translation>Ausfall des Leaders</translation></message>
-    <message><source>kill-leader: %1</source><translation>Ausfall des Leaders: %1</translation></message>
     <message><source>kill-leader: in progress</source><translation>Ausfall des Leaders: läuft noch</translation></message>
     <message><source>kill-node</source><translation>Ausfall Knoten</translation></message>
-    <message><source>kill-node %1: %2</source><translation>Ausfall Knoten %1: %2</translation></message>
-    <message><source>kill-node %1: in progress</source><translation>Ausfall Knoten %1: läuft noch</translation></message>
-    <message><source>kill-node %L1</source><translation>Ausfall Knoten %L1</translation></message>
-    <message><source>%L1 merges</source><translation>%L1 Zusammenlegungen</translation></message>
-    <message><source>%L1 moves</source><translation>%L1 Umzüge</translation></message>
-    <message><source>%L1 moves and %2</source><translation>%L1 Umzüge und %2</translation></message>
-    <message><source>%L1 shards</source><translation>%L1 Shards</translation></message>
-    <message><source>%L1 splits</source><translation>%L1 Teilungen</translation></message>
-    <message><source>%L1 splits and %2</source><translation>%L1 Teilungen und %2</translation></message>
-    <message><source>%L1 steps</source><translation>%L1 Schritten</translation></message>
-    <message><source>  all shards: %1 (%2)</source><translation>  alle Shards: %1 (%2)</translation></message>
-    <message><source>checkpoints write %1, against %2 with one interval of %3 ms and the same recovery time (estimate)</source><translation>Checkpoints schreiben %1, gegenüber %2 mit einem Intervall von %3 ms und gleicher Wiederherstellungszeit (Schätzung)</translation></message>
-    <message><source>  last %1: %2 (%3)</source><translation>  zuletzt %1: %2 (%3)</translation></message>
-    <message><source>  last restored: shard %L1 recovered in %2 ms (%3): %4 records replayed (%5)</source><translation>  zuletzt wiederhergestellt: Shard %L1 ist nach %2 ms zurück (%3): Replay von %4 Records (%5)</translation></message>
-    <message><source>  last saved: shard %L1: checkpoint %2, delta, frame %3, %4 bytes (%5) (%6)</source><translation>  zuletzt gesichert: Shard %L1: Checkpoint %2, Delta, Frame %3, %4 Bytes (%5) (%6)</translation></message>
-    <message><source>  last saved: shard %L1: checkpoint %2, full, frame %3, %4 bytes (%5) (%6)</source><translation>  zuletzt gesichert: Shard %L1: Checkpoint %2, voll, Frame %3, %4 Bytes (%5) (%6)</translation></message>
-    <message><source>confine the records of %1 to %2</source><translation>Records von %1 bei %2 lassen</translation></message>
     <message><source>skipped: a copy of another file in the folder</source><translation>übersprungen: Kopie einer anderen Datei im Ordner</translation></message>
     <message><source>skipped: rotated, with no new rows</source><translation>übersprungen: rotiert, ohne neue Zeilen</translation></message>
-    <message><source>uncordon %1</source><translation>%1 freigeben</translation></message>
     <message><source>line does not match the pattern</source><translation>die Zeile passt nicht zum Muster</translation></message>
     <message><source>line contains NUL bytes</source><translation>die Zeile enthält NUL-Bytes</translation></message>
     <message><source>line is a comment</source><translation>die Zeile ist ein Kommentar</translation></message>
     <message><source>line is blank</source><translation>die Zeile ist leer</translation></message>
-    <message><source>  load: %1 % of a node, forecast for the next second %2 %</source><translation>  Last: %1 % eines Knotens, Prognose für die nächste Sekunde %2 %</translation></message>
-    <message><source>  load: %1 % of a node, forecast for the next second %2 %; actual %3 %</source><translation>  Last: %1 % eines Knotens, Prognose für die nächste Sekunde %2 %; es waren %3 %</translation></message>
-    <message><source>load estimates come from: %1</source><translation>Lastschätzungen kommen von: %1</translation></message>
-    <message><source>load estimates come from: %1, previously %2</source><translation>Lastschätzungen kommen von: %1, vorher %2</translation></message>
     <message><source>lose-checkpoint</source><translation>Checkpoint weg, Shard</translation></message>
-    <message><source>lose-checkpoint %1: %2</source><translation>Checkpoint weg, Shard %1: %2</translation></message>
-    <message><source>lose-checkpoint %1: in progress</source><translation>Checkpoint weg, Shard %1: läuft noch</translation></message>
-    <message><source>lose-checkpoint %L1</source><translation>Checkpoint weg, Shard %L1</translation></message>
     <message><source>lost in a drill</source><translation>in einer Übung verloren</translation></message>
     <message><source>low</source><translation>niedrig</translation></message>
     <message><source>half-second moving average 100 %</source><translation>Mittel der letzten halben Sekunde 100 %</translation></message>
     <message><source>medium</source><translation>mittel</translation></message>
-    <message><source>member %L1</source><translation>Mitglied %L1</translation></message>
-    <message><source>merge %1 into %2</source><translation>%1 mit %2 zusammenlegen</translation></message>
     <message><source>message has no value</source><translation>die Nachricht hat keinen Wert</translation></message>
     <message><source>messages</source><translation>Nachrichten</translation></message>
     <message><source>model</source><translation>Modell</translation></message>
     <message><source>more fields than columns</source><translation>mehr Felder als Spalten</translation></message>
-    <message><source>no contact with a majority for %1</source><translation>seit %1 kein Kontakt zu einer Mehrheit</translation></message>
     <message><source>elected by a majority</source><translation>von einer Mehrheit gewählt</translation></message>
-    <message><source>move %1 to %2</source><translation>%1 auf %2 verschieben</translation></message>
     <message><source>move or split shards, or add nodes</source><translation>Shards verschieben oder teilen, oder mehr Knoten</translation></message>
     <message><source>moved</source><translation>umgezogen</translation></message>
     <message><source>moving</source><translation>zieht um</translation></message>
     <message><source>no engine is running on this data directory</source><translation>auf diesem Datenverzeichnis läuft keine Engine</translation></message>
-    <message><source>no fields were found: choose another format, or add a named group such as (?&lt;name&gt;...)</source><translation>so findet sich kein Feld: wählen Sie ein anderes Format, oder benennen Sie eine Gruppe wie in (?&lt;name&gt;...)</translation></message>
-    <message><source>no file matches %1 yet: reading begins when one does</source><translation>noch passt keine Datei auf %1: das Lesen beginnt mit der ersten</translation></message>
     <message><source>this is the longest interval allowed</source><translation>dies ist das längste erlaubte Intervall</translation></message>
-    <message><source>no loads are known yet: try again in a few seconds</source><translation>noch ist keine Last bekannt: in ein paar Sekunden wiederholen</translation></message>
-    <message><source>every node has been below %1 load for five minutes</source><translation>seit fünf Minuten hatte kein Knoten mehr als %1 zu tun</translation></message>
     <message><source>no decision was made</source><translation>keine Entscheidung getroffen</translation></message>
     <message><source>withdrawn because the shard map has changed</source><translation>zurückgezogen, weil sich die Shard-Zuordnung geändert hat</translation></message>
     <message><source>withdrawn because a node or shard is not reporting</source><translation>zurückgezogen, weil sich ein Knoten oder Shard nicht meldet</translation></message>
     <message><source>withdrawn because the expected load has changed</source><translation>zurückgezogen, weil sich die erwartete Last geändert hat</translation></message>
     <message><source>withdrawn because the recovery estimate has changed</source><translation>zurückgezogen, weil sich die geschätzte Wiederherstellung geändert hat</translation></message>
-    <message><source>withdrawn because the forecast for %1 changed to %2</source><translation>zurückgezogen, weil die Prognose für %1 auf %2 wechselte</translation></message>
-    <message><source>withdrawn because the plan's result changed to %1</source><translation>zurückgezogen, weil der Plan inzwischen %1 ergäbe</translation></message>
-    <message><source>%1 is forecast to reach %2 of capacity, of which %3 is backlog</source><translation>%1 erreicht laut Prognose %2 seiner Kapazität, davon %3 Rückstand</translation></message>
     <message><source>the control log's leader is partitioned for two seconds</source><translation>der Leader des Control-Logs ist zwei Sekunden lang abgetrennt</translation></message>
     <message><source>outcome unknown: the control log's leader has changed</source><translation>Ausgang unbekannt: der Leader des Control-Logs hat gewechselt</translation></message>
-    <message><source>outcome unknown: a new control log leader was elected after %1 ms</source><translation>Ausgang unbekannt: nach %1 ms wurde ein neuer Leader des Control-Logs gewählt</translation></message>
-    <message><source>node %L1</source><translation>Knoten %L1</translation></message>
     <message><source>node exited</source><translation>Knoten gestoppt</translation></message>
     <message><source>node killed</source><translation>Knoten beendet</translation></message>
     <message><source>node silent</source><translation>Knoten stumm</translation></message>
     <message><source>not a JSON object</source><translation>kein JSON-Objekt</translation></message>
     <message><source>not queried: this view shows the stored files</source><translation>nicht abgefragt: diese Ansicht zeigt die gespeicherten Dateien</translation></message>
     <message><source>unknown: no checkpoint yet</source><translation>unbekannt: noch kein Checkpoint</translation></message>
-    <message><source>not finished after %1: see `shards`</source><translation>nach %1 nicht vorbei: die Shards ansehen</translation></message>
-    <message><source>not sent: the console is showing the past: return to live first</source><translation>nicht gesendet: gezeigt ist ein früherer Moment: zurück zu live und neu ansehen</translation></message>
-    <message><source>not sent: the console is read-only: reopen it with changes allowed</source><translation>nicht gesendet: die Konsole darf nur lesen: mit erlaubten Änderungen neu öffnen</translation></message>
-    <message><source>%1 has left or is leaving: move the shards to another node instead</source><translation>%1 ist oder geht außer Betrieb: die Shards auf einen anderen Knoten verschieben</translation></message>
-    <message><source>not sent: the command queue is full: try again in a moment</source><translation>nicht gesendet: die Befehlsschlange ist voll: gleich wiederholen</translation></message>
-    <message><source>not sent: the engine uses another protocol: use a console of its version</source><translation>nicht gesendet: die Engine spricht ein anderes Protokoll: eine Konsole ihrer Version verwenden</translation></message>
-    <message><source>not sent: the engine is not responding: wait until it reconnects</source><translation>nicht gesendet: die Engine antwortet nicht: warten, bis die Verbindung wieder da ist</translation></message>
     <message><source>nothing was lost</source><translation>nichts ging verloren</translation></message>
     <message><source>off</source><translation>aus</translation></message>
     <message><source>on</source><translation>an</translation></message>
@@ -2650,186 +2436,79 @@
     <message><source>outputs</source><translation>Ausgaben</translation></message>
     <message><source>override: set manually</source><translation>von Hand gesetzt</translation></message>
     <message><source>partition-leader</source><translation>Leader abgetrennt</translation></message>
-    <message><source>partition-leader: %1</source><translation>Leader abgetrennt: %1</translation></message>
     <message><source>partition-leader: in progress</source><translation>Leader abgetrennt: läuft noch</translation></message>
-    <message><source>plan %1 changed nothing: there is nothing to undo</source><translation>Plan %1 hat nichts geändert: es gibt nichts rückgängig zu machen</translation></message>
-    <message><source>plan %1 has already finished</source><translation>Plan %1 ist schon zu Ende</translation></message>
-    <message><source>plan %1 was already undone by plan %2: undo that one instead</source><translation>Plan %1 ist schon rückgängig gemacht, durch Plan %2: stattdessen diesen rückgängig machen</translation></message>
-    <message><source>plan %L1</source><translation>Plan %L1</translation></message>
     <message><source>planner</source><translation>Planer</translation></message>
-    <message><source>planner: %1</source><translation>Planer: %1</translation></message>
     <message><source>plans are no longer throttled</source><translation>Pläne werden nicht mehr gedrosselt</translation></message>
-    <message><source>plans are throttled to one step at a time: p99 latency exceeds %1 ms</source><translation>Pläne werden auf einen Schritt nach dem anderen gedrosselt: die p99-Latenz übersteigt %1 ms</translation></message>
     <message><source>poison</source><translation>Giftiger Record</translation></message>
-    <message><source>planned for up to %1</source><translation>ausgelegt für bis zu %1</translation></message>
     <message><source>predictor</source><translation>Prognose</translation></message>
-    <message><source>recovery target %1 cannot be met: node load forecast %2, this shard %3: %4</source><translation>Wiederherstellungsziel %1 nicht einzuhalten: erwartete Knotenlast %2, davon %3 für diesen Shard: %4</translation></message>
-    <message><source>recovery target %1 cannot be met: node load forecast %2, this shard %3; %4 of backlog: %5</source><translation>Wiederherstellungsziel %1 nicht einzuhalten: erwartete Knotenlast %2, davon %3 für diesen Shard; %4 Rückstand: %5</translation></message>
-    <message><source>recovery target %1 cannot be met: node load forecast %2, this shard %3; %4: %5</source><translation>Wiederherstellungsziel %1 nicht einzuhalten: erwartete Knotenlast %2, davon %3 für diesen Shard; %4: %5</translation></message>
-    <message><source>recovery target %1: node load forecast %2, this shard %3</source><translation>Wiederherstellungsziel %1: erwartete Knotenlast %2, davon %3 für diesen Shard</translation></message>
-    <message><source>recovery target %1: node load forecast %2, this shard %3; %4</source><translation>Wiederherstellungsziel %1: erwartete Knotenlast %2, davon %3 für diesen Shard; %4</translation></message>
-    <message><source>recovery target %1: node load forecast %2, this shard %3; %4 of backlog</source><translation>Wiederherstellungsziel %1: erwartete Knotenlast %2, davon %3 für diesen Shard; %4 Rückstand</translation></message>
-    <message><source>proposal %1 was ineffective: %2</source><translation>Vorschlag %1 war unwirksam: %2</translation></message>
-    <message><source>proposal %1: %2</source><translation>Vorschlag %1: %2</translation></message>
-    <message><source>proposal %L1</source><translation>Vorschlag %L1</translation></message>
     <message><source>propose</source><translation>vorschlagen</translation></message>
     <message><source>pushing</source><translation>sendet</translation></message>
     <message><source>quoted field does not close within the record limit</source><translation>ein Feld in Anführungszeichen schließt nicht innerhalb der Grenze</translation></message>
     <message><source>quoted field contains whole rows</source><translation>ein Feld in Anführungszeichen enthält ganze Zeilen</translation></message>
-    <message><source>reactive (%1)</source><translation>reaktiv (%1)</translation></message>
-    <message><source>reactive (model in shadow mode: error %1x reactive)</source><translation>reaktiv (Modell im Schattenbetrieb: Fehler %1 mal reaktiv)</translation></message>
     <message><source>reactive (model in shadow mode: invalid forecast)</source><translation>reaktiv (Modell im Schattenbetrieb: ungültige Prognose)</translation></message>
     <message><source>reactive (no model so far)</source><translation>reaktiv (bisher kein Modell)</translation></message>
     <message><source>reactive (model loading)</source><translation>reaktiv (Modell lädt)</translation></message>
     <message><source>reactive (model on trial)</source><translation>reaktiv (Modell auf Probe)</translation></message>
-    <message><source>reactive (no answer for %1 ms)</source><translation>reaktiv (keine Antwort seit %1 ms)</translation></message>
     <message><source>reading</source><translation>wird gelesen</translation></message>
-    <message><source>reading continues, but the group's offsets are not committed: %1: if this persists, set a group=NAME that no other program uses</source><translation>es wird weiter gelesen, doch die Offsets der Gruppe werden nicht gespeichert: %1: bleibt es dabei, der Quelle mit group=NAME eine Gruppe ohne andere Mitglieder geben</translation></message>
-    <message><source>reading has stopped: the disk of %1 has %2 MiB left, and %3 MiB are reserved for checkpoints: free some space, and reading resumes automatically; --retain-bytes limits the retained records</source><translation>es wird nicht gelesen: auf der Platte von %1 sind noch %2 MiB, und %3 MiB bleiben für Checkpoints: Platz schaffen, dann geht es von selbst weiter; --retain-bytes begrenzt, was aufgehoben wird</translation></message>
-    <message><source>reading has stopped: the disk of %1 is full: free some space, and reading resumes automatically</source><translation>es wird nicht gelesen: die Platte von %1 ist voll: Platz schaffen, dann geht es von selbst weiter</translation></message>
     <message><source>rebalance</source><translation>Knoten ausgleichen</translation></message>
-    <message><source>record at offset %1 (%2, frame %3, index %4)</source><translation>Record bei Offset %1 (%2, Frame %3, Index %4)</translation></message>
     <message><source>record is longer than the limit</source><translation>der Record ist länger als erlaubt</translation></message>
-    <message><source>recording %1</source><translation>Aufzeichnung %1</translation></message>
     <message><source>recovery</source><translation>Recovery</translation></message>
     <message><source>refused</source><translation>abgelehnt</translation></message>
-    <message><source>reject %1</source><translation>ablehnen: %1</translation></message>
-    <message><source>rejected %1 in this run: %2</source><translation>in diesem Lauf %1 abgewiesen: %2</translation></message>
-    <message><source>rows rejected so far: %1, most recently at %2</source><translation>bisher %1 Zeilen abgewiesen, die letzte bei %2</translation></message>
-    <message><source>rejected %1 so far: %2</source><translation>bisher %1 abgewiesen: %2</translation></message>
-    <message><source>rejected by %1: the busiest node is at %2</source><translation>abgelehnt von %1: der vollste Knoten hat %2</translation></message>
     <message><source>deleted or truncated</source><translation>gelöscht oder gekürzt</translation></message>
     <message><source>replaying</source><translation>holt nach</translation></message>
-    <message><source>rescale to %1</source><translation>auf %1 bringen</translation></message>
-    <message><source>rescale to %1: %2, about %3 ms</source><translation>auf %1 bringen: %2, etwa %3 ms</translation></message>
     <message><source>reshard</source><translation>Neuverteilung</translation></message>
     <message><source>restore</source><translation>Zurücksetzen</translation></message>
-    <message><source>savepoint '%1' keeps checkpoint %2 of %3</source><translation>Savepoint „%1“ behält Checkpoint %2 von %3</translation></message>
-    <message><source>savepoint '%1' is released</source><translation>Savepoint „%1“ ist freigegeben</translation></message>
-    <message><source>savepoint '%1' already exists: choose another name, or release it</source><translation>Savepoint „%1“ gibt es schon: einen anderen Namen wählen oder ihn freigeben</translation></message>
-    <message><source>savepoint '%1' cannot be restored: %2 was split or merged: release it and create a new one</source><translation>Savepoint „%1“ ist nicht wiederherstellbar: %2 wurde geteilt oder zusammengelegt: freigeben und einen neuen anlegen</translation></message>
-    <message><source>restore %1 to checkpoint %2</source><translation>%1 auf Checkpoint %2 zurücksetzen</translation></message>
-    <message><source>restore %1: its checkpoint was not verified in time: try again in a moment</source><translation>%1 zurücksetzen: der Checkpoint wurde nicht rechtzeitig geprüft: gleich wiederholen</translation></message>
-    <message><source>restore %1: the buffer boxes are not responding: try again in a moment</source><translation>%1 zurücksetzen: die Pufferboxen antworten nicht: gleich wiederholen</translation></message>
-    <message><source>restore %1: the control log is not accepting writes: try again in a moment</source><translation>%1 zurücksetzen: das Control-Log nimmt gerade nichts an: gleich wiederholen</translation></message>
     <message><source>restored</source><translation>wiederhergestellt</translation></message>
     <message><source>restoring</source><translation>lädt</translation></message>
     <message><source>row was incomplete when its file was closed</source><translation>die Zeile war unfertig, als ihre Datei aufgegeben wurde</translation></message>
-    <message><source>save %1: %2: choose another folder or free some space</source><translation>%1 speichern: %2: anderen Ordner wählen oder Platz schaffen</translation></message>
-    <message><source>save %1: unknown file extension: use .png, .svg or .csv</source><translation>%1 speichern: die Endung sagt, als was: .png, .svg oder .csv</translation></message>
-    <message><source>save %1: this page has no table: use .png or .svg</source><translation>%1 speichern: diese Seite hat keine Tabelle: .png oder .svg nehmen</translation></message>
     <message><source>saved</source><translation>gesichert</translation></message>
     <message><source>scenario</source><translation>Szenario</translation></message>
-    <message><source>scenario: %1</source><translation>Szenario: %1</translation></message>
-    <message><source>restored to %1</source><translation>zurückgesetzt auf %1</translation></message>
     <message><source>several shards share one slot round-robin: merge them with each other first</source><translation>mehrere Shards teilen sich die Records eines Slots: erst diese miteinander zusammenlegen</translation></message>
-    <message><source>shard %L1</source><translation>Shard %L1</translation></message>
-    <message><source>shard %L1 moves from %2 to %3</source><translation>Shard %L1 zieht um: %2 → %3</translation></message>
-    <message><source>shard %L1: checkpoint %2, delta, frame %3, %4 bytes (%5)</source><translation>Shard %L1: Checkpoint %2, Delta, Frame %3, %4 Bytes (%5)</translation></message>
-    <message><source>shard %L1: checkpoint %2, full, frame %3, %4 bytes (%5)</source><translation>Shard %L1: Checkpoint %2, voll, Frame %3, %4 Bytes (%5)</translation></message>
-    <message><source>shard %L1: checkpoint every %2 ms</source><translation>Shard %L1: Checkpoint alle %2 ms</translation></message>
-    <message><source>shard %L1: checkpoint every %2 ms, as before: %3</source><translation>Shard %L1: Checkpoint alle %2 ms, wie vorher: %3</translation></message>
-    <message><source>shard %L1: checkpoint every %2 ms, was %3: %4</source><translation>Shard %L1: Checkpoint alle %2 ms, vorher %3: %4</translation></message>
-    <message><source>shard %L1: interval %2 ms</source><translation>Shard %L1: Intervall %2 ms</translation></message>
-    <message><source>shards cannot be split or merged while records are routed by class: start with --routing keyed in a new data directory</source><translation>Shards lassen sich nicht teilen oder zusammenlegen, solange Records nach Klasse verteilt werden: mit --routing keyed in einem neuen Datenverzeichnis starten</translation></message>
     <message><source>sink</source><translation>Senke</translation></message>
     <message><source>slow-disk</source><translation>langsame Platte, Mitglied</translation></message>
-    <message><source>slow-disk %1: %2</source><translation>langsame Platte, Mitglied %1: %2</translation></message>
-    <message><source>slow-disk %1: in progress</source><translation>langsame Platte, Mitglied %1: läuft noch</translation></message>
-    <message><source>slow-disk %L1</source><translation>langsame Platte, Mitglied %L1</translation></message>
     <message><source>it was undone</source><translation>er wurde rückgängig gemacht</translation></message>
     <message><source>source</source><translation>Quelle</translation></message>
-    <message><source>split %1, with the new shard on %2</source><translation>%1 teilen, der neue Shard auf %2</translation></message>
-    <message><source>standby %1: there is no other node: start with more --nodes</source><translation>Standby von %1: es gibt keinen zweiten Knoten: mit mehr --nodes starten</translation></message>
-    <message><source>standby shard %L1 %2</source><translation>Standby von Shard %L1: %2</translation></message>
     <message><source>start</source><translation>Start</translation></message>
     <message><source>starting</source><translation>startet</translation></message>
     <message><source>stop</source><translation>Stopp</translation></message>
-    <message><source>stop: no progress for %1 s: %2: nothing is lost: fix the cause and run the same command again to replay the rest</source><translation>Stopp: seit %1 s ging nichts voran: %2: nichts ist verloren: die Ursache beheben und mit denselben Argumenten neu starten, dann wird der Rest nachgeholt</translation></message>
-    <message><source>stopped: %1</source><translation>gestoppt: %1</translation></message>
     <message><source>stopping: input is closed and every shard takes a final checkpoint</source><translation>stoppt: keine Eingabe mehr, dann ein letzter Checkpoint jedes Shards</translation></message>
-    <message><source>stream %1 cannot be read: %2: retrying</source><translation>Stream %1 ist nicht lesbar: %2: es wird erneut versucht</translation></message>
-    <message><source>stream %1 cannot be read: it does not exist: check its name, or create it</source><translation>Stream %1 ist nicht lesbar: es gibt ihn nicht: den Namen prüfen oder ihn anlegen</translation></message>
     <message><source>text follows a closing quote</source><translation>Text hinter schließendem Anführungszeichen</translation></message>
-    <message><source>the buffer box of %1 delivers nothing for %2</source><translation>die Pufferbox von %1 gibt %2 lang nichts heraus</translation></message>
-    <message><source>the busiest node is at %1 (predicted: %2); without the plan it would be at %3</source><translation>der vollste Knoten liegt bei %1 (Prognose: %2); ohne Plan wären es %3</translation></message>
     <message><source>the cluster does not list it</source><translation>der Cluster führt die Partition nicht</translation></message>
     <message><source>the connection is lost</source><translation>die Verbindung ist abgerissen</translation></message>
     <message><source>the control log's leader was killed</source><translation>der Leader des Control-Logs wird abrupt beendet</translation></message>
-    <message><source>the customer who requested %1 has stopped</source><translation>der Kunde, der nach %1 fragte, ist weg</translation></message>
     <message><source>the disk is full: the reserve was released so that checkpoints can finish</source><translation>die Platte ist voll: die Reserve wurde freigegeben, damit Checkpoints fertig werden</translation></message>
-    <message><source>the disk of member %1 has a latency of 900 ms for ten seconds</source><translation>die Platte von Mitglied %1 braucht zehn Sekunden lang 900 ms</translation></message>
-    <message><source>the engine is still starting: try again in a moment</source><translation>die Engine startet noch: gleich wiederholen</translation></message>
-    <message><source>the engine is stopping: restart it first</source><translation>die Engine stoppt gerade: erst neu starten</translation></message>
     <message><source>the engine has restarted</source><translation>die Engine wurde neu gestartet</translation></message>
-    <message><source>the flash sale of %1 is over</source><translation>das Blitzangebot für %1 ist vorbei</translation></message>
-    <message><source>the forecast error was %1 times that of a half-second moving average</source><translation>die Prognosen irrten %1 mal so stark wie das Mittel der letzten halben Sekunde</translation></message>
     <message><source>the forecast error exceeded that of a half-second moving average, which is used instead</source><translation>die Prognosen irrten stärker als das Mittel der letzten halben Sekunde, das jetzt statt ihrer gilt</translation></message>
     <message><source>the least loaded node</source><translation>dem freiesten Knoten</translation></message>
-    <message><source>the last %1 plans were ineffective overall</source><translation>die letzten %1 Pläne waren insgesamt unwirksam</translation></message>
-    <message><source>The last plan did not help: the busiest node's load was %1 % lower</source><translation>Der letzte Plan half nicht: der vollste Knoten hatte %1 % weniger zu tun</translation></message>
-    <message><source>The last plan did not help: the busiest node's load was %1 % higher</source><translation>Der letzte Plan half nicht: der vollste Knoten hatte %1 % mehr zu tun</translation></message>
-    <message><source>The last plan helped: the busiest node's load was %1 % lower</source><translation>Der letzte Plan half: der vollste Knoten hatte %1 % weniger zu tun</translation></message>
     <message><source>the leader</source><translation>der Leader</translation></message>
-    <message><source>the leader of %1 is not responding: %2: waiting</source><translation>der Leader von %1 antwortet nicht: %2: es wird gewartet</translation></message>
-    <message><source>the model is %1</source><translation>das Modell ist %1</translation></message>
-    <message><source>the model's forecasts are %1 for %2</source><translation>die Prognosen des Modells sind %2 lang gestört (%1)</translation></message>
-    <message><source>the latest checkpoint of %1, %2, is lost</source><translation>der neueste Checkpoint von %1, %2, ist verloren</translation></message>
     <message><source>the latest plan</source><translation>der neueste Plan</translation></message>
-    <message><source>the next checkpoint was committed after %1; until then the buffer box retained the records after an older one</source><translation>der nächste Checkpoint wurde nach %1 festgeschrieben; bis dahin behielt die Pufferbox die Records nach einem älteren</translation></message>
     <message><source>the uncordoned nodes are already balanced: no shard moves</source><translation>die nicht gesperrten Knoten sind schon ausgeglichen: kein Shard zieht um</translation></message>
     <message><source>the open proposal</source><translation>der offene Vorschlag</translation></message>
     <message><source>the unterminated row has ended: reading resumes</source><translation>die offene Zeile ist zu Ende: es wird weitergelesen</translation></message>
-    <message><source>the last row of %1 is not read: the file ends without a line break: append one</source><translation>die letzte Zeile von %1 wird nicht gelesen: die Datei endet ohne Zeilenumbruch: einen anhängen</translation></message>
     <message><source>the plan was refused, or another change came first</source><translation>der Plan wurde abgelehnt, oder eine andere Änderung kam zuvor</translation></message>
     <message><source>the planner</source><translation>der Planer</translation></message>
     <message><source>the proposal is rejected</source><translation>der Vorschlag ist abgelehnt</translation></message>
-    <message><source>the row at line %1 of %2 has been open for %3 s: an unclosed quote blocks the following lines: close the quote in the source; otherwise the row is rejected at the end of the source or after --record-max</source><translation>Zeile %1 von %2 ist seit %3 s offen: ein Anführungszeichen ohne Ende hält die Zeilen danach auf: die Zeile in der Quelle beenden; sonst wird sie am Ende der Quelle abgewiesen, oder wenn sie länger als --record-max ist</translation></message>
     <message><source>the control log's leader did not change</source><translation>der Leader des Control-Logs hat nicht gewechselt</translation></message>
-    <message><source>the shard map is at version %1, not %2: it has changed: review the change and try again</source><translation>die Shard-Karte ist bei Version %1, nicht %2: sie wurde inzwischen geändert: neu ansehen und wiederholen</translation></message>
     <message><source>the source is available again: reading resumes</source><translation>die Quelle ist wieder verfügbar: es wird weitergelesen</translation></message>
     <message><source>the lookup table is available again: reading resumes</source><translation>die Lookup-Tabelle ist wieder verfügbar: es wird weitergelesen</translation></message>
-    <message><source>there are already %1</source><translation>es sind schon %1</translation></message>
-    <message><source>there is no open proposal %1: see `proposals`</source><translation>Vorschlag %1 ist nicht offen: die Vorschläge ansehen</translation></message>
     <message><source>there is no open proposal: see `proposals`</source><translation>es gibt keinen offenen Vorschlag</translation></message>
     <message><source>there is nothing to read: no topic matches the pattern: check it, or create one</source><translation>es gibt nichts zu lesen: kein Topic passt zum Muster: es prüfen oder eines anlegen</translation></message>
     <message><source>disk space is available again: reading resumes</source><translation>es ist wieder Platz: es wird weitergelesen</translation></message>
     <message><source>time cannot be parsed</source><translation>die Zeit ist nicht lesbar</translation></message>
-    <message><source>failure detection and loading alone take %1</source><translation>allein Ausfallerkennung und Laden dauern %1</translation></message>
     <message><source>too few fields</source><translation>zu wenige Felder</translation></message>
-    <message><source>topic %1 cannot be read: it does not exist: check its name, or create it</source><translation>Topic %1 ist nicht lesbar: es gibt es nicht: den Namen prüfen oder es anlegen</translation></message>
-    <message><source>undo %1</source><translation>rückgängig: %1</translation></message>
-    <message><source>undo %1: no such change among the recent ones: see `plans`</source><translation>Änderung %1 ist nicht unter den neuesten: die Pläne ansehen</translation></message>
-    <message><source>undo plan %1</source><translation>Plan %1 rückgängig machen</translation></message>
-    <message><source>undo plan %1: %2, about %3 ms</source><translation>Plan %1 rückgängig machen: %2, etwa %3 ms</translation></message>
-    <message><source>undo plan %1: it is in progress: wait until it finishes, or cancel it</source><translation>Plan %1 läuft noch: warten, bis er fertig ist, oder ihn abbrechen</translation></message>
-    <message><source>undo plan %1: plan %2 is already undoing it: wait until it finishes</source><translation>Plan %1 rückgängig machen: das tut schon Plan %2: warten, bis er fertig ist</translation></message>
     <message><source>undo: there is no change to undo: see `plans`</source><translation>es gibt keine Änderung, die sich rückgängig machen lässt</translation></message>
     <message><source>unowned</source><translation>ohne Knoten</translation></message>
     <message><source>up</source><translation>läuft</translation></message>
     <message><source>value field is missing</source><translation>das Wertfeld fehlt</translation></message>
     <message><source>value exceeds the largest number</source><translation>der Wert ist größer als die größte Zahl</translation></message>
     <message><source>value is not a number</source><translation>der Wert ist keine Zahl</translation></message>
-    <message><source>version %1: %2</source><translation>Version %1: %2</translation></message>
     <message><source>waiting</source><translation>wartet</translation></message>
     <message><source>queued</source><translation>in der Warteschlange</translation></message>
     <message><source>warning</source><translation>Warnung</translation></message>
-    <message><source>backlog cleared %1 after the fault ended</source><translation>Rückstand %1 nach dem Ende der Störung abgebaut</translation></message>
     <message><source>filtered out by --where</source><translation>von --where ausgefiltert</translation></message>
     <message><source>a field used in arithmetic is not numeric</source><translation>ein Ausdruck rechnet mit einem Feld, das keine Zahl ist</translation></message>
     <message><source>an expression is null, e.g. after a division by zero</source><translation>ein Ausdruck hat keinen Wert, etwa nach einer Division durch null</translation></message>
     <message><source>an expression failed: overflow, text too long, or invalid JSON</source><translation>ein Ausdruck schlug fehl: ein Überlauf, ein zu langer Text oder kein JSON</translation></message>
-    <message><source>csv column '%1' not found: the file has %2: did you mean '%3'?</source><translation>CSV-Spalte '%1' nicht gefunden: die Datei hat %2: ist '%3' gemeint?</translation></message>
-    <message><source>csv column '%1' not found: the file has %2: use one of these</source><translation>CSV-Spalte '%1' nicht gefunden: die Datei hat %2: eine davon nennen</translation></message>
-    <message><source>%1: write it as in SQL, such as total &gt; 100 AND country = 'DE'</source><translation>%1: wie in SQL schreiben, etwa total &gt; 100 AND country = 'DE'</translation></message>
-    <message><source>%1: a quote is not closed: add a %2</source><translation>%1: ein Anführungszeichen bleibt offen: %2 ergänzen</translation></message>
-    <message><source>%1: its parentheses are unbalanced: check them</source><translation>%1: die Klammern sind keine Paare: nachzählen</translation></message>
-    <message><source>%1: it is empty: write a condition such as total &gt; 100</source><translation>%1: der Ausdruck ist leer: einen wie total &gt; 100 angeben</translation></message>
-    <message><source>%1: it has no name: write NAME=EXPRESSION</source><translation>%1: der Name fehlt: NAME=AUSDRUCK schreiben</translation></message>
-    <message><source>%1 is not allowed in an expression: remove it, or use double quotes if it is part of a field name</source><translation>%1 gehört nicht in einen Ausdruck: weglassen; ein Feld dieses Namens steht in doppelten Anführungszeichen</translation></message>
-    <message><source>%1 is not a supported function: put a column name that contains parentheses in double quotes; the functions are%2</source><translation>%1 ist keine erlaubte Funktion: eine Spalte mit Klammern im Namen steht in doppelten Anführungszeichen; Funktionen sind%2</translation></message>
-    <message><source>%1 needs two or more arguments here: to aggregate over rows, use --agg</source><translation>%1 nimmt hier zwei oder mehr Argumente aus einer Zeile: über viele Zeilen rechnet --agg</translation></message>
-    <message><source>--agg %1: %2: the functions are %3</source><translation>--agg %1: %2: bekannt sind %3</translation></message>
     <message><source>unknown function</source><translation>diese Funktion gibt es nicht</translation></message>
     <message><source>the closing parenthesis is missing</source><translation>die schließende Klammer fehlt</translation></message>
     <message><source>only FILTER (WHERE ...) and AS NAME may follow a call</source><translation>auf eine Funktion dürfen nur FILTER (WHERE ...) und AS NAME folgen</translation></message>
@@ -2838,23 +2517,8 @@
     <message><source>unexpected text after the field</source><translation>hinter dem Feld steht Text</translation></message>
     <message><source>a function is missing</source><translation>eine Funktion fehlt</translation></message>
     <message><source>it appears twice, but column names must be unique</source><translation>es steht doppelt, und Spalten brauchen verschiedene Namen</translation></message>
-    <message><source>%1: the operator needs event time: specify the time field with --time</source><translation>%1: er richtet sich nach der Ereigniszeit, und eine Quelle hat keine: ihr Feld mit --time nennen</translation></message>
-    <message><source>%1 is not a duration: use a whole number with ms, s, m, h, d or w, from 1ms to 36600d (a year is 365d); a window's size also takes mo or y</source><translation>%1 ist keine Dauer: eine ganze Zahl mit ms, s, m, h, d oder w angeben, von 1ms bis 36600d (ein Jahr ist 365d); die Größe eines Fensters kann auch mo oder y haben</translation></message>
-    <message><source>%1 is out of range: use 1 to 100000</source><translation>%1 liegt außerhalb des Bereichs: 1 bis 100000 angeben</translation></message>
-    <message><source>%1 is missing: write it as '%2', in quotes</source><translation>%1 fehlt: wie '%2' schreiben, in Anführungszeichen</translation></message>
-    <message><source>%1: every is longer than size: records between two windows would be lost: swap the values</source><translation>%1: every ist länger als size: Records zwischen zwei Fenstern zählten für keines: beide vertauschen</translation></message>
-    <message><source>%1: a record would be in %2 windows, but the maximum is 10000: increase every</source><translation>%1: ein Record läge in %2 Fenstern, höchstens 10000 sind möglich: ein längeres every angeben</translation></message>
     <message><source>the buffer box replica is writable again</source><translation>das Replikat der Pufferboxen ist wieder beschreibbar</translation></message>
     <message><source>stopping after a final checkpoint of every shard</source><translation>Ende nach einem letzten Checkpoint jedes Shards</translation></message>
-    <message><source>machine %1 is unreachable</source><translation>Maschine %1 ist nicht erreichbar</translation></message>
-    <message><source>partition %L1 is assigned to %2</source><translation>Partition %L1 wird %2 zugewiesen</translation></message>
-    <message><source>partition %L1 fails over from %2 to %3</source><translation>Partition %L1 wechselt nach dem Ausfall von %2 zu %3</translation></message>
-    <message><source>partition %L1 is running on %2 after %L3 ms</source><translation>Partition %L1 läuft nach %L3 ms auf %2</translation></message>
-    <message><source>partition %L1 failed on %2: %3</source><translation>Partition %L1 ist auf %2 ausgefallen: %3</translation></message>
-    <message><source>partition %L1 moves from %2 to %3: %4</source><translation>Partition %L1 zieht von %2 nach %3 um: %4</translation></message>
-    <message><source>partition %L1 moves from %2 to %3</source><translation>Partition %L1 zieht von %2 nach %3 um</translation></message>
-    <message><source>partition %L1 stays on %2: %3</source><translation>Partition %L1 bleibt auf %2: %3</translation></message>
-    <message><source>partition %L1: %2</source><translation>Partition %L1: %2</translation></message>
     <message><source>the target is unavailable</source><translation>das Ziel ist nicht verfügbar</translation></message>
     <message><source>the machine is being drained</source><translation>die Maschine wird geleert</translation></message>
     <message><source>the machine receives its share</source><translation>die Maschine erhält ihren Anteil</translation></message>
@@ -2862,13 +2526,272 @@
     <message><source>requested by an operator</source><translation>von Hand angefordert</translation></message>
     <message><source>the partitions are already balanced</source><translation>die Partitionen sind schon gleichmäßig verteilt</translation></message>
     <message><source>the worker stopped responding and was killed</source><translation>der Worker antwortete nicht mehr und wurde beendet</translation></message>
-    <message><source>machine %1 is reachable</source><translation>Maschine %1 ist erreichbar</translation></message>
-    <message><source>machine %1 is being drained</source><translation>Maschine %1 wird geleert</translation></message>
-    <message><source>machine %1 is cordoned</source><translation>Maschine %1 ist gesperrt</translation></message>
-    <message><source>machine %1 is uncordoned</source><translation>Maschine %1 ist freigegeben</translation></message>
-    <message><source>machine %1 is the leader in term %L2</source><translation>Maschine %1 ist Leader in Term %L2</translation></message>
     <message><source>no machine is available: start or add a machine with the role node</source><translation>keine Maschine ist verfügbar: eine Maschine mit der Rolle node starten oder hinzufügen</translation></message>
-    <message><source>no other machine can take partitions: start, add or uncordon one</source><translation>keine andere Maschine kann Partitionen übernehmen: eine starten, hinzufügen oder freigeben</translation></message>
+    <message><source>shard {shard}: no such shard</source><translation>Shard {shard} gibt es nicht</translation></message>
+    <message><source>see `shards`</source><translation>siehe `shards`</translation></message>
+    <message><source>node {node}: no such node</source><translation>Knoten {node} gibt es nicht</translation></message>
+    <message><source>see `nodes`</source><translation>siehe `nodes`</translation></message>
+    <message><source>use 0 to {last}</source><translation>Wählen Sie 0 bis {last}</translation></message>
+    <message><source>there is no such machine</source><translation>Diese Maschine gibt es nicht</translation></message>
+    <message><source>check the name</source><translation>Prüfen Sie den Namen</translation></message>
+    <message><source>there is no such member</source><translation>Dieses Mitglied gibt es nicht</translation></message>
+    <message><source>choose a follower</source><translation>Wählen Sie einen Follower</translation></message>
+    <message><source>savepoint '{name}' does not exist</source><translation>Den Savepoint „{name}“ gibt es nicht</translation></message>
+    <message><source>check the list of savepoints</source><translation>Prüfen Sie die Liste der Savepoints</translation></message>
+    <message><source>cancel: no such plan is in progress</source><translation>Abbrechen: Dieser Plan läuft nicht</translation></message>
+    <message><source>see `plans`</source><translation>siehe `plans`</translation></message>
+    <message><source>no loads are known yet</source><translation>Es sind noch keine Lasten bekannt</translation></message>
+    <message><source>try again in a few seconds</source><translation>Versuchen Sie es in einigen Sekunden erneut</translation></message>
+    <message><source>read the history: this engine keeps none</source><translation>Diese Engine führt keinen Verlauf</translation></message>
+    <message><source>set a history size above 0</source><translation>Setzen Sie die Größe des Verlaufs über 0</translation></message>
+    <message><source>the engine is still starting</source><translation>Die Engine startet noch</translation></message>
+    <message><source>try again in a moment</source><translation>Versuchen Sie es gleich erneut</translation></message>
+    <message><source>the engine is stopping</source><translation>Die Engine wird beendet</translation></message>
+    <message><source>restart it first</source><translation>Starten Sie sie zuerst neu</translation></message>
+    <message><source>the leader is still starting</source><translation>Der Leader startet noch</translation></message>
+    <message><source>a leader change is in progress</source><translation>Der Leader wechselt gerade</translation></message>
+    <message><source>the control log's leader has changed: the command may or may not have been applied</source><translation>Der Leader hat gewechselt, daher ist offen, ob der Befehl ausgeführt wurde</translation></message>
+    <message><source>check, and repeat it if needed</source><translation>Prüfen Sie es, und wiederholen Sie ihn bei Bedarf</translation></message>
+    <message><source>the engine did not reply: it is overloaded or unreachable</source><translation>Die Engine hat nicht geantwortet: Sie ist überlastet oder nicht erreichbar</translation></message>
+    <message><source>try again</source><translation>Versuchen Sie es erneut</translation></message>
+    <message><source>too many commands are waiting</source><translation>Zu viele Befehle warten</translation></message>
+    <message><source>{count} shard map changes are already waiting for the disk</source><translation>{count} Änderungen der Shard-Zuordnung warten bereits auf die Platte</translation></message>
+    <message><source>{count} lookups are already waiting</source><translation>{count} Suchen warten bereits</translation></message>
+    <message><source>{count} consoles are already connected</source><translation>Es sind bereits {count} Konsolen verbunden</translation></message>
+    <message><source>close one and connect again</source><translation>Schließen Sie eine, und verbinden Sie sich erneut</translation></message>
+    <message><source>start a plan: {count} are already in progress</source><translation>Es laufen bereits {count} Pläne</translation></message>
+    <message><source>wait, or cancel one</source><translation>Warten Sie, oder brechen Sie einen ab</translation></message>
+    <message><source>the limit of {count} savepoints is reached</source><translation>Die Grenze von {count} Savepoints ist erreicht</translation></message>
+    <message><source>release one first</source><translation>Geben Sie zuerst einen frei</translation></message>
+    <message><source>{actor} has read-only access: this key has the role viewer</source><translation>{actor} darf nur lesen: Dieser Schlüssel hat die Rolle viewer</translation></message>
+    <message><source>use a key with the role operator</source><translation>Verwenden Sie einen Schlüssel mit der Rolle operator</translation></message>
+    <message><source>the cluster still writes data format 2</source><translation>Der Cluster schreibt noch Datenformat 2</translation></message>
+    <message><source>upgrade every machine first</source><translation>Aktualisieren Sie zuerst alle Maschinen</translation></message>
+    <message><source>the shard map is at version {version}, not {expected}: it has changed</source><translation>Die Shard-Zuordnung hat Version {version} statt {expected}</translation></message>
+    <message><source>review the change and try again</source><translation>Prüfen Sie die Änderung, und versuchen Sie es erneut</translation></message>
+    <message><source>the partition table has changed</source><translation>Die Partitionstabelle hat sich geändert</translation></message>
+    <message><source>shard {shard} is at epoch {epoch}: another command has moved it</source><translation>Shard {shard} hat Epoche {epoch}: Ein anderer Befehl hat ihn verschoben</translation></message>
+    <message><source>check its current owner</source><translation>Prüfen Sie seinen jetzigen Knoten</translation></message>
+    <message><source>shard {shard} is already being moved, restored, split or merged</source><translation>Shard {shard} wird bereits verschoben, wiederhergestellt, geteilt oder zusammengelegt</translation></message>
+    <message><source>wait until that finishes</source><translation>Warten Sie das Ende ab</translation></message>
+    <message><source>shard {shard} is already being moved or restored</source><translation>Shard {shard} wird bereits verschoben oder wiederhergestellt</translation></message>
+    <message><source>shard {shard} is being split or merged</source><translation>Shard {shard} wird geteilt oder zusammengelegt</translation></message>
+    <message><source>shard {shard} is still being merged</source><translation>Shard {shard} wird noch zusammengelegt</translation></message>
+    <message><source>cancel the move of shard {shard}: it is not moving, or already has its new owner</source><translation>Shard {shard} zieht nicht um oder ist schon am Ziel</translation></message>
+    <message><source>undo the move instead</source><translation>Machen Sie den Umzug stattdessen rückgängig</translation></message>
+    <message><source>shard {shard} has only one slot</source><translation>Shard {shard} hat nur einen Slot</translation></message>
+    <message><source>move it to a node of its own, or spread its key with `isolate KEY --over 2`</source><translation>Geben Sie ihm einen eigenen Knoten, oder verteilen Sie seinen Schlüssel mit `isolate KEY --over 2`</translation></message>
+    <message><source>shard {shard} cannot share its slot: a stage needs all rows of a key in one shard</source><translation>Shard {shard} kann seinen Slot nicht teilen: Eine Stufe braucht alle Zeilen eines Schlüssels in einem Shard</translation></message>
+    <message><source>move the shard instead</source><translation>Verschieben Sie den Shard stattdessen</translation></message>
+    <message><source>shard {shard} cannot be split: it only logs the source's records</source><translation>Shard {shard} lässt sich nicht teilen: Er protokolliert nur die Records der Quelle</translation></message>
+    <message><source>split a shard of a stage; see `stages`</source><translation>Teilen Sie einen Shard einer Stufe</translation></message>
+    <message><source>shard {shard} and shard {other} cannot be merged: they belong to stages {stage} and {other_stage}</source><translation>Shard {shard} und Shard {other} gehören zu den Stufen {stage} und {other_stage}</translation></message>
+    <message><source>choose two shards of one stage; see `stages`</source><translation>Wählen Sie zwei Shards einer Stufe</translation></message>
+    <message><source>merge shard {other} into shard {shard}: they belong to different partitions</source><translation>Shard {other} und Shard {shard} gehören zu verschiedenen Partitionen</translation></message>
+    <message><source>choose two shards of one partition</source><translation>Wählen Sie zwei Shards einer Partition</translation></message>
+    <message><source>shards cannot be split or merged while records are routed by class</source><translation>Beim Routing nach Klassen lassen sich Shards nicht teilen oder zusammenlegen</translation></message>
+    <message><source>start with --routing keyed in a new data directory</source><translation>Starten Sie mit --routing keyed in einem neuen Datenverzeichnis</translation></message>
+    <message><source>node {node} is leaving</source><translation>Knoten {node} wird entfernt</translation></message>
+    <message><source>choose another node</source><translation>Wählen Sie einen anderen Knoten</translation></message>
+    <message><source>node {node} has left or is leaving</source><translation>Knoten {node} ist oder wird entfernt</translation></message>
+    <message><source>move the shards to another node instead</source><translation>Verschieben Sie die Shards stattdessen auf einen anderen Knoten</translation></message>
+    <message><source>node {node} is down: its machine is stopped or unreachable</source><translation>Knoten {node} ist ausgefallen: Seine Maschine ist gestoppt oder nicht erreichbar</translation></message>
+    <message><source>wait until it recovers, or choose another node</source><translation>Warten Sie, oder wählen Sie einen anderen Knoten</translation></message>
+    <message><source>node {node} is already restarting</source><translation>Knoten {node} startet bereits neu</translation></message>
+    <message><source>wait until it is up</source><translation>Warten Sie, bis er läuft</translation></message>
+    <message><source>drain node {node}: shards are moving to it</source><translation>Auf Knoten {node} ziehen gerade Shards</translation></message>
+    <message><source>wait until that finishes, or cancel it</source><translation>Warten Sie das Ende ab, oder brechen Sie es ab</translation></message>
+    <message><source>drain node {node}: no other node can take its shards</source><translation>Kein anderer Knoten kann die Shards von Knoten {node} übernehmen</translation></message>
+    <message><source>start with more --nodes, or uncordon one with `cordon --lift`</source><translation>Starten Sie mit mehr --nodes, oder entsperren Sie einen Knoten</translation></message>
+    <message><source>standby shard {shard}: there is no other node</source><translation>Für ein Standby von Shard {shard} gibt es keinen anderen Knoten</translation></message>
+    <message><source>start with more --nodes</source><translation>Starten Sie mit mehr --nodes</translation></message>
+    <message><source>cordon: no node would be left for the shards</source><translation>Für die Shards bliebe kein Knoten</translation></message>
+    <message><source>uncordon another one first</source><translation>Entsperren Sie zuerst einen anderen</translation></message>
+    <message><source>no other machine can take partitions</source><translation>Keine andere Maschine kann Partitionen übernehmen</translation></message>
+    <message><source>start, add or uncordon one</source><translation>Starten oder entsperren Sie eine, oder fügen Sie eine hinzu</translation></message>
+    <message><source>machine {machine} is unreachable, leaving or not a node</source><translation>Maschine {machine} ist nicht erreichbar, wird entfernt oder ist kein Knoten</translation></message>
+    <message><source>choose another one</source><translation>Wählen Sie eine andere</translation></message>
+    <message><source>machine {machine} is drained</source><translation>Maschine {machine} ist geleert</translation></message>
+    <message><source>uncordon it first</source><translation>Entsperren Sie sie zuerst</translation></message>
+    <message><source>machine {machine} is down</source><translation>Maschine {machine} ist ausgefallen</translation></message>
+    <message><source>wait until it recovers</source><translation>Warten Sie, bis sie wieder läuft</translation></message>
+    <message><source>without {machine} there would be no quorum</source><translation>Ohne {machine} gäbe es kein Quorum</translation></message>
+    <message><source>start or add control machines</source><translation>Starten Sie Control-Maschinen, oder fügen Sie welche hinzu</translation></message>
+    <message><source>this member is already the leader</source><translation>Dieses Mitglied ist bereits der Leader</translation></message>
+    <message><source>this member is unreachable or still catching up</source><translation>Dieses Mitglied ist nicht erreichbar oder holt noch auf</translation></message>
+    <message><source>wait, or choose another one</source><translation>Warten Sie, oder wählen Sie ein anderes</translation></message>
+    <message><source>{command}: the control log has only one member</source><translation>{command}: Das Control-Log hat nur ein Mitglied</translation></message>
+    <message><source>start the engine with --members 3; in a cluster, stop a machine</source><translation>Starten Sie die Engine mit --members 3, oder stoppen Sie im Cluster eine Maschine</translation></message>
+    <message><source>this command applies to one partition</source><translation>Dieser Befehl gilt für eine Partition</translation></message>
+    <message><source>add --partition</source><translation>Geben Sie --partition an</translation></message>
+    <message><source>the plan has no steps</source><translation>Der Plan hat keine Schritte</translation></message>
+    <message><source>add at least one</source><translation>Fügen Sie mindestens einen hinzu</translation></message>
+    <message><source>plan {plan} has already finished</source><translation>Plan {plan} ist bereits beendet</translation></message>
+    <message><source>undo plan {plan}: it is in progress</source><translation>Plan {plan} läuft noch</translation></message>
+    <message><source>wait until it finishes, or cancel it</source><translation>Warten Sie sein Ende ab, oder brechen Sie ihn ab</translation></message>
+    <message><source>undo plan {plan}: plan {undo} is already undoing it</source><translation>Plan {undo} macht Plan {plan} bereits rückgängig</translation></message>
+    <message><source>wait until it finishes</source><translation>Warten Sie sein Ende ab</translation></message>
+    <message><source>plan {plan} was already undone by plan {undo}</source><translation>Plan {undo} hat Plan {plan} bereits rückgängig gemacht</translation></message>
+    <message><source>undo that one instead</source><translation>Machen Sie stattdessen jenen rückgängig</translation></message>
+    <message><source>plan {plan} changed nothing: there is nothing to undo</source><translation>Plan {plan} hat nichts geändert, was sich rückgängig machen ließe</translation></message>
+    <message><source>shard {shard} has since been changed by a later plan or a recovery</source><translation>Ein späterer Plan oder eine Wiederherstellung hat Shard {shard} seitdem geändert</translation></message>
+    <message><source>undo the later change first, or move the shard</source><translation>Machen Sie zuerst die spätere Änderung rückgängig, oder verschieben Sie den Shard</translation></message>
+    <message><source>another drill is in progress</source><translation>Eine andere Übung läuft</translation></message>
+    <message><source>shard {shard} has no checkpoint yet</source><translation>Shard {shard} hat noch keinen Checkpoint</translation></message>
+    <message><source>try again after it has processed records</source><translation>Versuchen Sie es erneut, wenn er Records verarbeitet hat</translation></message>
+    <message><source>{checkpoint} of shard {shard} has just expired</source><translation>{checkpoint} von Shard {shard} ist soeben verfallen</translation></message>
+    <message><source>use a later one</source><translation>Wählen Sie einen späteren</translation></message>
+    <message><source>{checkpoint} of shard {shard} predates a split or merge</source><translation>{checkpoint} von Shard {shard} ist älter als eine Teilung oder Zusammenlegung</translation></message>
+    <message><source>frames {first}..{last} of shard {shard} were deleted by retention: they cannot be replayed</source><translation>Die Frames {first}..{last} von Shard {shard} sind durch die Aufbewahrung gelöscht</translation></message>
+    <message><source>use a later checkpoint</source><translation>Wählen Sie einen späteren Checkpoint</translation></message>
+    <message><source>savepoint '{name}' already exists</source><translation>Den Savepoint „{name}“ gibt es bereits</translation></message>
+    <message><source>choose another name, or release it</source><translation>Wählen Sie einen anderen Namen, oder geben Sie ihn frei</translation></message>
+    <message><source>interval of {interval} ms: out of range</source><translation>Ein Intervall von {interval} ms ist nicht möglich</translation></message>
+    <message><source>use 10 to 600000 ms, or auto</source><translation>Wählen Sie 10 bis 600000 ms oder auto</translation></message>
+    <message><source>no fields were found</source><translation>Es wurden keine Felder gefunden</translation></message>
+    <message><source>choose another format, or add a named group such as (?&lt;name&gt;...)</source><translation>Wählen Sie ein anderes Format, oder ergänzen Sie eine benannte Gruppe wie (?&lt;name&gt;...)</translation></message>
+    <message><source>save {file}: {cause}</source><translation>{file} speichern: {cause}</translation></message>
+    <message><source>choose another folder or free some space</source><translation>Wählen Sie einen anderen Ordner, oder schaffen Sie Platz</translation></message>
+    <message><source>save {file}: unknown file extension</source><translation>{file} speichern: unbekannte Dateiendung</translation></message>
+    <message><source>use .png, .svg or .csv</source><translation>Verwenden Sie .png, .svg oder .csv</translation></message>
+    <message><source>save {file}: this page has no table</source><translation>{file} speichern: Diese Seite hat keine Tabelle</translation></message>
+    <message><source>use .png or .svg</source><translation>Verwenden Sie .png oder .svg</translation></message>
+    <message><source>not sent: the engine is not responding</source><translation>nicht gesendet: Die Engine antwortet nicht</translation></message>
+    <message><source>wait until it reconnects</source><translation>Warten Sie auf die Verbindung</translation></message>
+    <message><source>not sent: the engine has failed</source><translation>nicht gesendet: Die Engine ist ausgefallen</translation></message>
+    <message><source>restart it to resume</source><translation>Starten Sie sie neu</translation></message>
+    <message><source>not sent: the engine uses another protocol</source><translation>nicht gesendet: Die Engine verwendet ein anderes Protokoll</translation></message>
+    <message><source>use a console of its version</source><translation>Verwenden Sie eine Konsole ihrer Version</translation></message>
+    <message><source>not sent: the console is showing the past</source><translation>nicht gesendet: Die Konsole zeigt die Vergangenheit</translation></message>
+    <message><source>return to live first</source><translation>Kehren Sie zuerst zur Gegenwart zurück</translation></message>
+    <message><source>not sent: the console is read-only</source><translation>nicht gesendet: Die Konsole darf nur lesen</translation></message>
+    <message><source>reopen it with changes allowed</source><translation>Öffnen Sie sie mit Schreibrecht</translation></message>
+    <message><source>not sent: the command queue is full</source><translation>nicht gesendet: Die Warteschlange der Befehle ist voll</translation></message>
+    <message><source>Written by an earlier or later release</source><translation>Von einer anderen Version geschrieben</translation></message>
+    <message><source>The metrics could not be served</source><translation>Die Metriken sind nicht abrufbar</translation></message>
+    <message><source>A change of the shard map was committed</source><translation>Änderung der Shard-Zuordnung festgeschrieben</translation></message>
+    <message><source>A checkpoint was committed</source><translation>Checkpoint festgeschrieben</translation></message>
+    <message><source>A client has sent a command</source><translation>Befehl empfangen</translation></message>
+    <message><source>A checkpoint is damaged or missing</source><translation>Checkpoint beschädigt oder nicht vorhanden</translation></message>
+    <message><source>A checkpoint is valid again</source><translation>Checkpoint wieder gültig</translation></message>
+    <message><source>A shard has no valid checkpoint</source><translation>Shard ohne gültigen Checkpoint</translation></message>
+    <message><source>The copies of a buffer box are being repaired</source><translation>Kopien einer Buffer Box werden repariert</translation></message>
+    <message><source>A shard has a new checkpoint interval</source><translation>Neues Checkpoint-Intervall</translation></message>
+    <message><source>A disk is low on space or full</source><translation>Platte knapp oder voll</translation></message>
+    <message><source>A disk has free space again</source><translation>Platte hat wieder Platz</translation></message>
+    <message><source>The disk reserve was released for checkpoints</source><translation>Plattenreserve für Checkpoints freigegeben</translation></message>
+    <message><source>The broker does not accept the input log</source><translation>Broker nimmt das Eingabe-Log nicht an</translation></message>
+    <message><source>The broker accepts the input log again</source><translation>Broker nimmt das Eingabe-Log wieder an</translation></message>
+    <message><source>The checkpoint storage is unavailable</source><translation>Checkpoint-Speicher nicht verfügbar</translation></message>
+    <message><source>The checkpoint storage is available again</source><translation>Checkpoint-Speicher wieder verfügbar</translation></message>
+    <message><source>Obsolete data could not be deleted</source><translation>Veraltete Daten nicht gelöscht</translation></message>
+    <message><source>A drill has started</source><translation>Übung begonnen</translation></message>
+    <message><source>A drill has finished</source><translation>Übung beendet</translation></message>
+    <message><source>A demo has reached its next step</source><translation>Nächster Schritt der Demo</translation></message>
+    <message><source>The engine is stopping</source><translation>Engine wird beendet</translation></message>
+    <message><source>The engine has stopped cleanly</source><translation>Engine sauber beendet</translation></message>
+    <message><source>The engine has stopped with an error</source><translation>Engine mit einem Fehler beendet</translation></message>
+    <message><source>The engine has started on existing data</source><translation>Engine auf vorhandenen Daten gestartet</translation></message>
+    <message><source>The control log has another leader</source><translation>Neuer Leader</translation></message>
+    <message><source>Checkpoints pass verification again</source><translation>Checkpoints wieder gültig</translation></message>
+    <message><source>A task has changed the job</source><translation>Job geändert</translation></message>
+    <message><source>A task has failed to change the job</source><translation>Änderung des Jobs fehlgeschlagen</translation></message>
+    <message><source>The history cannot be read or written</source><translation>Verlauf nicht les- oder schreibbar</translation></message>
+    <message><source>An interval or the interval policy was set</source><translation>Intervall oder Intervallregel gesetzt</translation></message>
+    <message><source>The intervals were compared with a single one</source><translation>Intervalle mit einem einheitlichen verglichen</translation></message>
+    <message><source>A recovery would exceed the target</source><translation>Wiederherstellungsziel verfehlt</translation></message>
+    <message><source>The recovery target is met again</source><translation>Wiederherstellungsziel wieder erreicht</translation></message>
+    <message><source>A shard, node or machine has a new assignment</source><translation>Zuordnung geändert</translation></message>
+    <message><source>A move has started</source><translation>Umzug begonnen</translation></message>
+    <message><source>A move has finished</source><translation>Umzug beendet</translation></message>
+    <message><source>A move was cancelled</source><translation>Umzug abgebrochen</translation></message>
+    <message><source>A shard was merged into another</source><translation>Shards zusammengelegt</translation></message>
+    <message><source>Rebalancing is slowed to protect the latency</source><translation>Pläne gedrosselt</translation></message>
+    <message><source>Rebalancing runs at full speed again</source><translation>Pläne nicht mehr gedrosselt</translation></message>
+    <message><source>A step of a rebalancing plan has another target</source><translation>Schritt eines Plans umgeleitet</translation></message>
+    <message><source>The planner proposes a rebalancing plan</source><translation>Neuer Vorschlag</translation></message>
+    <message><source>A proposal was accepted</source><translation>Vorschlag angenommen</translation></message>
+    <message><source>The effect of a proposal was measured</source><translation>Wirkung eines Vorschlags gemessen</translation></message>
+    <message><source>Automatic rebalancing was suspended</source><translation>Automatischer Ausgleich ausgesetzt</translation></message>
+    <message><source>A move has reached its next phase</source><translation>Umzug in der nächsten Phase</translation></message>
+    <message><source>The autoscaling settings have changed</source><translation>Autoscaling geändert</translation></message>
+    <message><source>Autoscaling proposes another number of nodes</source><translation>Andere Knotenzahl vorgeschlagen</translation></message>
+    <message><source>Autoscaling has ordered nodes</source><translation>Knoten angefordert</translation></message>
+    <message><source>Autoscaling reduces the number of nodes</source><translation>Knotenzahl wird verringert</translation></message>
+    <message><source>A node has joined</source><translation>Knoten hinzugekommen</translation></message>
+    <message><source>A node was released</source><translation>Knoten freigegeben</translation></message>
+    <message><source>The effect of a scaling action was measured</source><translation>Wirkung einer Skalierung gemessen</translation></message>
+    <message><source>The provisioner has failed</source><translation>Provisioner fehlgeschlagen</translation></message>
+    <message><source>The provisioner works again</source><translation>Provisioner arbeitet wieder</translation></message>
+    <message><source>A shard was prepared for a forecast peak</source><translation>Shard auf eine Spitze vorbereitet</translation></message>
+    <message><source>A partition was assigned to a machine</source><translation>Partition zugewiesen</translation></message>
+    <message><source>A partition is running</source><translation>Partition läuft</translation></message>
+    <message><source>An operator has failed on a record</source><translation>Operator an einem Record gescheitert</translation></message>
+    <message><source>A record was written to the dead-letter log</source><translation>Record im Dead-Letter-Log</translation></message>
+    <message><source>Load estimates come from another source</source><translation>Andere Quelle der Lastschätzung</translation></message>
+    <message><source>The model's state has changed</source><translation>Zustand des Modells geändert</translation></message>
+    <message><source>The model's forecasts are not used</source><translation>Prognosen des Modells werden nicht verwendet</translation></message>
+    <message><source>The model's forecasts are used again</source><translation>Prognosen des Modells werden wieder verwendet</translation></message>
+    <message><source>Autoscaling has started or stopped using the forecast</source><translation>Autoscaling wechselt zwischen Prognose und Reaktion</translation></message>
+    <message><source>Higher load was declared</source><translation>Höhere Last angekündigt</translation></message>
+    <message><source>A load history was imported</source><translation>Lastverlauf importiert</translation></message>
+    <message><source>A node has failed</source><translation>Knoten ausgefallen</translation></message>
+    <message><source>A node does not respond</source><translation>Knoten antwortet nicht</translation></message>
+    <message><source>A node has exited</source><translation>Knoten beendet</translation></message>
+    <message><source>A node was restarted</source><translation>Knoten neu gestartet</translation></message>
+    <message><source>Shards fail over to other nodes</source><translation>Shards wechseln auf andere Knoten</translation></message>
+    <message><source>A shard has recovered</source><translation>Shard wiederhergestellt</translation></message>
+    <message><source>A partition fails over to another machine</source><translation>Partition wechselt auf eine andere Maschine</translation></message>
+    <message><source>A partition's worker has failed</source><translation>Worker einer Partition ausgefallen</translation></message>
+    <message><source>A failover has finished</source><translation>Failover beendet</translation></message>
+    <message><source>A peer's key was refused</source><translation>Schlüssel abgelehnt</translation></message>
+    <message><source>A peer's role does not permit its message</source><translation>Nachricht abgelehnt</translation></message>
+    <message><source>A shard was rewound to a checkpoint</source><translation>Shard auf einen Checkpoint zurückgesetzt</translation></message>
+    <message><source>A savepoint was created</source><translation>Savepoint angelegt</translation></message>
+    <message><source>A savepoint was released</source><translation>Savepoint freigegeben</translation></message>
+    <message><source>A savepoint can no longer be used</source><translation>Savepoint nicht mehr verwendbar</translation></message>
+    <message><source>A sink does not accept rows</source><translation>Senke nimmt keine Zeilen an</translation></message>
+    <message><source>A sink accepts rows again</source><translation>Senke nimmt wieder Zeilen an</translation></message>
+    <message><source>A source reports something notable</source><translation>Hinweis einer Quelle</translation></message>
+    <message><source>A source cannot be read</source><translation>Quelle nicht lesbar</translation></message>
+    <message><source>A source is read again</source><translation>Quelle wird wieder gelesen</translation></message>
+    <message><source>Rows were rejected</source><translation>Zeilen abgelehnt</translation></message>
+    <message><source>Input was deleted before it was read</source><translation>Eingabe vor dem Lesen gelöscht</translation></message>
+    <message><source>Rows arrived after their watermark</source><translation>Verspätete Zeilen</translation></message>
+    <message><source>An expression has failed and gave NULL</source><translation>Ausdruck fehlgeschlagen, Ergebnis NULL</translation></message>
+    <message><source>Retractions had no matching row</source><translation>Rücknahmen ohne passende Zeile</translation></message>
+    <message><source>Messages that the broker had lost were written again</source><translation>Vom Broker verlorene Nachrichten neu geschrieben</translation></message>
+    <message><source>The engine does not report</source><translation>Engine meldet sich nicht</translation></message>
+    <message><source>The cluster has no leader</source><translation>Der Cluster hat keinen Leader</translation></message>
+    <message><source>A disk has reached its reserve</source><translation>Platte voll</translation></message>
+    <message><source>The cluster's broker is unavailable</source><translation>Broker nicht verfügbar</translation></message>
+    <message><source>A lookup table cannot be read</source><translation>Lookup-Tabelle nicht lesbar</translation></message>
+    <message><source>Checkpoints fail verification</source><translation>Checkpoints ungültig</translation></message>
+    <message><source>A machine is unreachable</source><translation>Maschine nicht erreichbar</translation></message>
+    <message><source>The job of a materialized view or sink is down</source><translation>Job einer View oder Senke ausgefallen</translation></message>
+    <message><source>A partition is down</source><translation>Partition ausgefallen</translation></message>
+    <message><source>Shards are down</source><translation>Shards ausgefallen</translation></message>
+    <message><source>The leader changes often</source><translation>Häufige Leader-Wechsel</translation></message>
+    <message><source>Behind, because a function is slow</source><translation>Rückstand durch eine langsame Funktion</translation></message>
+    <message><source>Behind, because one key has most rows</source><translation>Rückstand durch einen heißen Schlüssel</translation></message>
+    <message><source>Behind, because a join multiplies its rows</source><translation>Rückstand durch einen vervielfachenden Join</translation></message>
+    <message><source>Behind, because a stage is slow</source><translation>Rückstand durch eine langsame Stufe</translation></message>
+    <message><source>Behind, because lookups are slow</source><translation>Rückstand durch langsame Lookups</translation></message>
+    <message><source>Behind, because a sink is slow</source><translation>Rückstand durch eine langsame Senke</translation></message>
+    <message><source>Behind, because a disk is slow</source><translation>Rückstand durch eine langsame Platte</translation></message>
+    <message><source>State on disk slows the job</source><translation>Zustand auf der Platte bremst den Job</translation></message>
+    <message><source>Behind, because a machine lacks processor time</source><translation>Rückstand durch fehlende Prozessorzeit</translation></message>
+    <message><source>Behind, for the reason in the alert's text</source><translation>Rückstand</translation></message>
+    <message><source>A quiet input holds back the watermark</source><translation>Eine stille Eingabe hält das Watermark auf</translation></message>
+    <message><source>Many rows are rejected</source><translation>Viele Zeilen abgelehnt</translation></message>
+    <message><source>Many rows are late</source><translation>Viele Zeilen verspätet</translation></message>
+    <message><source>An expression fails for many rows</source><translation>Ausdruck schlägt für viele Zeilen fehl</translation></message>
+    <message><source>A disk is low on space</source><translation>Platte knapp</translation></message>
+    <message><source>The input is far below its usual rate</source><translation>Eingabe weit unter dem Üblichen</translation></message>
+    <message><source>The forecast load exceeds the capacity</source><translation>Erwartete Last über der Kapazität</translation></message>
+    <message><source>The job is working off a backlog</source><translation>Job arbeitet einen Rückstand ab</translation></message>
+    <message><source>A disk will be full soon</source><translation>Platte bald voll</translation></message>
+    <message><source>The broker will soon delete unread input</source><translation>Broker löscht bald ungelesene Eingabe</translation></message>
 </context>
 <context>
     <name>Qt</name>

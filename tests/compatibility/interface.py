@@ -94,7 +94,8 @@ class Probe:
 
     def commands(self, command: str = "") -> Iterator[str]:
         section = ""
-        for line in self.call(f"{command} --help").stdout.splitlines():
+        listing = self.call(f"{command} --help-all").stdout or self.call(f"{command} --help").stdout
+        for line in listing.splitlines():
             if not line.startswith(" "):
                 section = line
             elif flags := re.match(r"  (-[-\w,]+)", line):

@@ -10,6 +10,7 @@ from program import PROGRAM, ROOT, ProgramTest
 
 KILLS = int(os.environ.get("FORESHARD_KILLS", 4))
 PAGES = ROOT / "docs/reference/connectors"
+APPENDIX = ROOT / "docs/appendix/connectors"
 SMALL = ("--nodes", "1", "--shards", "2")
 GAP, STALE = 3, 5  # exit codes
 

@@ -12,6 +12,7 @@ from program import PROGRAM, ROOT, THOROUGH, ProgramTest
 
 KILLS = int(os.environ.get("FORESHARD_KILLS", 3 if THOROUGH else 2))
 PAGES = ROOT / "docs/reference/connectors"
+APPENDIX = ROOT / "docs/appendix/connectors"
 KEYS = 101
 STREAM = ("--source", "csv:in.csv", "--key", "k", "--value", "v", "--shards", "4", "--nodes", "2")
 

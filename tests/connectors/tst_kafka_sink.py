@@ -2,8 +2,8 @@
 import json
 
 from brokers import Kafka
-from handbook import run_page
-from sinks import PAGES, OfEveryServer, OfEveryStore, SinkTest, main
+from handbook import blocks, run_page
+from sinks import APPENDIX, PAGES, OfEveryServer, OfEveryStore, SinkTest, main
 
 PRODUCE, LIST_OFFSETS, INIT_PRODUCER, END_TRANSACTION = 0, 2, 22, 26
 NOT_LEADER, TOO_LARGE, OLD_FORMAT, INVALID_EPOCH, ID_FORBIDDEN = 6, 10, 43, 47, 53
@@ -100,7 +100,14 @@ class KafkaSink(OfEveryServer, OfEveryStore, SinkTest):
         self.assertIn("foreshard resink", self.complete(code=3).stderr)
 
     def test_its_page_runs_as_printed(self):
-        run_page(self, PAGES / "kafka_sink.md", {"sums": self.topic + "-new"},
+        page, topic = PAGES / "kafka_sink.md", self.topic + "-new"
+        run_page(self, page, {"sums": topic}, BROKERS=self.kafka.brokers)
+        newest = self.kafka.read(topic)[-1]
+        self.assertIn(f"`{newest.key.decode()}`", page.read_text())
+        self.assertIn(("json", newest.value.decode() + "\n"), blocks(page))
+
+    def test_its_appendix_runs_as_printed(self):
+        run_page(self, APPENDIX / "kafka_sink.md", {"sums": self.topic + "-new"},
                  BROKERS=self.kafka.brokers)
 
 

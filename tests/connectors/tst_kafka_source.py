@@ -4,9 +4,13 @@ import signal
 import time
 import unittest
 
-from broker_source import GAP, KILLS, PAGES, STALE, BrokerSourceTest, messages_of, row, rows
+from broker_source import (APPENDIX, GAP, KILLS, PAGES, STALE, BrokerSourceTest, messages_of, row,
+                           rows)
 from brokers import Kafka
 from handbook import run_page
+from postgres import Postgres
+from program import ROOT
+from walkthrough import follow
 
 OFFSET_COMMIT, FETCH = 8, 1
 CORRUPT_MESSAGE, REBALANCE_IN_PROGRESS = 2, 27
@@ -283,11 +287,26 @@ class KafkaSource(BrokerSourceTest):
         self.assertEqual(sorted(line[3] for line in self.results()[1:]), ["1", "5"])
         self.call("verify", "--data", "data")
 
-    def test_page_of_the_handbook(self):
+    def run_with_messages_of_the_guide(self, page):
         self.cluster()
-        page = PAGES / "kafka_source.md"
-        self.send(messages_of(page))
+        self.send(messages_of(PAGES / page.name))
         run_page(self, page, {"orders": self.topic}, BROKERS=self.kafka.brokers)
+
+    def test_page_of_the_handbook(self):
+        self.run_with_messages_of_the_guide(PAGES / "kafka_source.md")
+
+    def test_page_of_the_appendix(self):
+        self.run_with_messages_of_the_guide(APPENDIX / "kafka_source.md")
+
+    def test_page_on_changelogs(self):
+        self.run_with_messages_of_the_guide(PAGES / "changelogs.md")
+
+    def test_page_from_kafka_to_postgres(self):
+        self.cluster()
+        follow(self, ROOT / "docs/jobs/kafka-to-postgres.md",
+               {"127.0.0.1:9092": self.kafka.brokers, "topic = 'orders'": f"topic = '{self.topic}'",
+                "127.0.0.1:5432": f"127.0.0.1:{Postgres(type(self)).port}"},
+               send=self.send, PGUSER="test")
 
 
 if __name__ == "__main__":

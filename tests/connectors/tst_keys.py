@@ -88,7 +88,7 @@ class Keys(SinkTest):
         return wire
 
     def test_its_page_runs_as_printed(self):
-        run_page(self, ROOT / "docs/operating/keys.md",
+        run_page(self, ROOT / "docs/appendix/keys.md",
                  ADDRESS=self.endpoint.removeprefix("tcp://"))
 
     def test_a_viewer_changes_nothing_and_an_operator_is_named(self):

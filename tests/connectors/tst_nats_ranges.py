@@ -2,7 +2,7 @@
 import json
 import unittest
 
-from broker_source import PAGES, BrokerSourceTest, messages_of, rows
+from broker_source import APPENDIX, PAGES, BrokerSourceTest, messages_of, rows
 from brokers import NatsServer
 from handbook import run_page
 
@@ -63,7 +63,7 @@ class NatsRanges(BrokerSourceTest):
                          [1001] * 10)
 
     def test_page(self):
-        page = PAGES / "partitioned_input.md"
+        page = APPENDIX / "partitioned_input.md"
         self.nats.stream("ORDERS", "orders.>")
         for n, message in enumerate(messages_of(PAGES / "nats_source.md")):
             self.nats.publish(f"orders.{n}.x", message)

@@ -4,7 +4,7 @@ import json
 from brokers import NatsServer
 from handbook import run_page
 from nats_proxy import NatsProxy
-from sinks import PAGES, OfEveryServer, OfEveryStore, SinkTest, immediate, main
+from sinks import APPENDIX, PAGES, OfEveryServer, OfEveryStore, SinkTest, immediate, main
 
 
 class NatsSink(OfEveryServer, OfEveryStore, SinkTest):
@@ -129,7 +129,13 @@ class NatsSink(OfEveryServer, OfEveryStore, SinkTest):
             self.client().api("STREAM.DELETE.out_rows")
 
     def test_its_page_runs_as_printed(self):
-        run_page(self, PAGES / "nats_sink.md", NATS=NatsServer(self).address)
+        server = NatsServer(self)
+        run_page(self, PAGES / "nats_sink.md", NATS=server.address)
+        self.assertEqual([json.loads(message.value)["customer"]
+                          for message in server.client().read("shop_large")], ["bob"])
+
+    def test_its_appendix_runs_as_printed(self):
+        run_page(self, APPENDIX / "nats_sink.md", NATS=NatsServer(self).address)
 
 
 if __name__ == "__main__":

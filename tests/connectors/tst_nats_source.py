@@ -5,7 +5,8 @@ import subprocess
 import time
 import unittest
 
-from broker_source import GAP, KILLS, PAGES, STALE, BrokerSourceTest, messages_of, row, rows
+from broker_source import (APPENDIX, GAP, KILLS, PAGES, STALE, BrokerSourceTest, messages_of, row,
+                           rows)
 from brokers import NatsServer
 from handbook import run_page
 
@@ -217,12 +218,17 @@ class NatsSource(BrokerSourceTest):
                     done = self.take(*words, code=2)
                     self.assert_nowhere("hunter2", done.stdout, done.stderr)
 
-    def test_page_of_the_handbook(self):
+    def run_with_messages_of_the_guide(self, page):
         self.serve()
-        page = PAGES / "nats_source.md"
         self.nats.stream("ORDERS", "orders.*")
-        self.nats.publish("orders.web", *messages_of(page))
+        self.nats.publish("orders.web", *messages_of(PAGES / page.name))
         run_page(self, page, NATS=self.server.address)
+
+    def test_page_of_the_handbook(self):
+        self.run_with_messages_of_the_guide(PAGES / "nats_source.md")
+
+    def test_page_of_the_appendix(self):
+        self.run_with_messages_of_the_guide(APPENDIX / "nats_source.md")
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ import unittest
 from decimal import Decimal
 from unittest import mock
 
-from broker_source import PAGES, SMALL, BrokerSourceTest
+from broker_source import APPENDIX, PAGES, SMALL, BrokerSourceTest
 from brokers import Kafka, NatsServer
 from handbook import run_page
 from registry import Registry, avro, protobuf, record
@@ -61,11 +61,17 @@ class RegistryFormats(BrokerSourceTest):
             registry = '{self.registry.url}', {options}); SELECT * FROM t""")
         return sorted(self.results()[1:])
 
-    def test_the_page(self):
+    def run_with_two_orders(self, page):
         self.send(*self.registry.avro(record("Order", customer="string", total="int"),
                                       *({"customer": "ann", "total": n} for n in (10, 20))))
-        run_page(self, PAGES / "registry.md", {"orders": self.topic}, BROKERS=self.kafka.brokers,
+        run_page(self, page, {"orders": self.topic}, BROKERS=self.kafka.brokers,
                  REGISTRY=self.registry.url)
+
+    def test_the_page(self):
+        self.run_with_two_orders(PAGES / "registry.md")
+
+    def test_the_page_of_the_appendix(self):
+        self.run_with_two_orders(APPENDIX / "registry.md")
 
     def test_avro_types_and_references(self):
         place = record("geo.Place", city="string")

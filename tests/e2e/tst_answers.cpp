@@ -383,7 +383,7 @@ void AnswersTest::word_thatIsUnknown_isNamedWithTheNearest_data()
     };
     row("rnu", {"'rnu'", "did you mean run?", "see `foreshard --help`"});
     row("resluts --data x", {"'resluts'", "did you mean results?", "see `foreshard --help`"});
-    row("frobnicate", {"'frobnicate'", "its commands are run, explain, results"});
+    row("frobnicate", {"'frobnicate'", "its commands are start, stop, deploy, status"});
     row("ctl --connect ipc:///x foo", {"`foreshard ctl` has no command 'foo'", "ctl --help`"});
     row("ctl --connect ipc:///x mvoe 1 2", {"'mvoe'", "did you mean move?"});
     row("ctl --connect ipc:///x", {"no command was given", "`foreshard ctl` has status"});

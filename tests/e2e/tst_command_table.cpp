@@ -26,7 +26,7 @@ QList<Offer> offersOf(const QString& command)
 {
     const QStringList words = command.split(QLatin1Char(' '), Qt::SkipEmptyParts);
     const QString help =
-        QString::fromUtf8(runProgram(words + QStringList{QStringLiteral("--help")}).out);
+        QString::fromUtf8(runProgram(words + QStringList{QStringLiteral("--help-all")}).out);
     QList<Offer> offers{{command, found(help, QStringLiteral("^  (?:-\\w,)?(--[a-z-]+)"))}};
     const QString below = help.section(QStringLiteral("commands:\n"), 1);
     for (const QString& name : found(below, QStringLiteral("^  ([a-z-]+)")))
@@ -53,6 +53,7 @@ private Q_SLOTS:
     void offer_isInTheManual();
     void longHelp_hasEveryEntryUnderAHeading();
     void runHelp_beginsWithSql_andEndsWithTestAids();
+    void briefHelp_hasADozenCommands_andTwentyOptions();
     void value_hasANameThatSaysSomething();
     void shell_thatIsNotKnown_isRefused();
 
@@ -116,7 +117,7 @@ void CommandTableTest::offer_isInTheManual()
 
 void CommandTableTest::longHelp_hasEveryEntryUnderAHeading()
 {
-    const QString help = QStringLiteral("--help");
+    const QString help = QStringLiteral("--help-all");
     for (const QStringList& words : {QStringList{help}, QStringList{QStringLiteral("ctl"), help}}) {
         const QString text = QString::fromUtf8(runProgram(words).out);
         const QStringList headings = found(text, QStringLiteral("^(\\w.*):$"));
@@ -130,13 +131,30 @@ void CommandTableTest::longHelp_hasEveryEntryUnderAHeading()
 void CommandTableTest::runHelp_beginsWithSql_andEndsWithTestAids()
 {
     const QString run = QStringLiteral("run");
-    const QString help = QString::fromUtf8(runProgram({run, QStringLiteral("--help")}).out);
+    const QString help = QString::fromUtf8(runProgram({run, QStringLiteral("--help-all")}).out);
     QCOMPARE(found(help, QStringLiteral("^  (-\\S+)")).value(0), QStringLiteral("--sql"));
     QCOMPARE(found(help, QStringLiteral("^  (-\\S+).* REQUIRED")),
              QStringList{QStringLiteral("--data")});
     QVERIFY(help.section(QStringLiteral(":\n  -"), -1).contains(QStringLiteral("--drill")));
     const Outcome withoutJob = runProgram({run, QStringLiteral("--data=unused")});
     QVERIFY2(withoutJob.err.contains("--sql or --source is required"), withoutJob.err.constData());
+}
+
+void CommandTableTest::briefHelp_hasADozenCommands_andTwentyOptions()
+{
+    const auto entries = [](const char* words, const char* pattern) {
+        const Outcome outcome = runProgram(QString::fromUtf8(words).split(u' '));
+        const bool refersToAll = outcome.out.contains("--help-all` lists all");
+        return found(QString::fromUtf8(refersToAll ? outcome.out : ""), QString::fromUtf8(pattern));
+    };
+    const char* const command = "^  ([a-z][a-z-]+) ";
+    QCOMPARE(entries("--help", command).join(u' '),
+             QStringLiteral("start stop cluster serve deploy explain run status results ctl backup "
+                            "restore"));
+    QCOMPARE(entries("ctl --help", command).size(), 12);
+    QCOMPARE(entries("run --help", "^  (--[a-z-]+)").size(), 20);
+    QVERIFY(entries("ctl job --help", command).contains(QStringLiteral("pause")));
+    QVERIFY(!entries("ctl job --help", command).contains(QStringLiteral("stop")));
 }
 
 void CommandTableTest::value_hasANameThatSaysSomething()

@@ -6,7 +6,7 @@
 #include "tests/e2e/late_socket.h"
 #include "tests/e2e/program.h"
 #include "ui/bridge/engine_bridge.h"
-#include "ui/bridge/outages.h"
+#include "ui/bridge/health/outages.h"
 #include "ui/window/main_window.h"
 
 #include <QElapsedTimer>

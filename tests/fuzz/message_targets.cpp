@@ -1,6 +1,6 @@
 // An input is a schema, a zero byte and a message.
 #include "engine/connectors/encoding/message_reader.h"
-#include "engine/connectors/format/json_scan.h"
+#include "engine/connectors/format/json/json_scan.h"
 #include "tests/fuzz/fuzz_target.h"
 
 namespace foreshard::fuzz {

@@ -1,9 +1,9 @@
 // What a client of --pg-listen sends, before and after its login.
 #include "engine/connectors/broker/whole_writes.h"
+#include "engine/server/pgwire/catalog/system_tables.h"
 #include "engine/server/pgwire/login.h"
 #include "engine/server/pgwire/row_input.h"
 #include "engine/server/pgwire/session.h"
-#include "engine/server/pgwire/system_tables.h"
 #include "engine/server/pgwire/values.h"
 #include "engine/server/tables/row_codec.h"
 #include "engine/server/views/view_messages.h"

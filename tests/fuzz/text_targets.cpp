@@ -5,7 +5,7 @@
 #include "engine/common/base/split_mix.h"
 #include "engine/connectors/format/record_parser.h"
 #include "engine/connectors/format/source_uri.h"
-#include "engine/common/model/operator_spec.h"
+#include "engine/common/model/job/operator_spec.h"
 #include "engine/forecast/predict/model_manifest.h"
 #include "engine/forecast/predict/training/tick_recording.h"
 #include "engine/connectors/repository/aws_provider.h"

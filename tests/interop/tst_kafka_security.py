@@ -10,6 +10,7 @@ from unittest import mock
 
 from broker_source import BrokerSourceTest, rows
 from brokers import Kafka
+from handbook import blocks
 from java_client import unique_name
 from jvm import write_properties
 from kafka_cluster import KafkaCluster
@@ -17,7 +18,8 @@ from order_job import RECOVERY_SECONDS_MAX, OrderJobTest
 from program import ROOT, ProgramTest
 from sinks import SinkTest
 
-PAGE = ROOT / "docs/reference/connectors/kafka_source.md"
+GUIDE = ROOT / "docs/reference/connectors/kafka_source.md"
+PAGE = ROOT / "docs/appendix/connectors/kafka_source.md"
 PASSWORD = "sesame"
 
 
@@ -80,6 +82,18 @@ class Logins(ProgramTest):
 
     def test_scram_sha_512_over_tls(self):
         self.assert_works(sasl_login())
+
+    def test_the_login_of_the_manual(self):
+        settings = sasl_login()
+        grant_documented(settings["sasl.username"], "Source", self.input)
+        table = next(text for _, text in blocks(GUIDE) if "KAFKA_PASSWORD" in text)
+        for shown, actual in {"orders": self.input, "shop": settings["sasl.username"],
+                              "/etc/kafka/ca.pem": settings["ssl.ca.location"]}.items():
+            table = table.replace(f"'{shown}'", f"'{actual}'")
+        self.enterContext(mock.patch.dict(os.environ, BROKERS=self.kafka.address_for("SASL_SSL"),
+                                          KAFKA_PASSWORD=PASSWORD))
+        self.finish("--query", table + "SELECT count(*) AS n FROM orders")
+        self.assertEqual(self.results(), [["n"], ["3"]])
 
     def test_scram_sha_256_without_tls(self):
         self.assert_works(sasl_login("SCRAM-SHA-256", "SASL_PLAINTEXT"))

@@ -1,4 +1,4 @@
-"""Every command of the handbook's pages on operators runs as printed, and prints what they show."""
+"""Every command of the pages on flag-defined jobs runs as printed, and prints what they show."""
 import unittest
 
 from handbook import run_page
@@ -7,7 +7,7 @@ from program import ROOT, ProgramTest
 
 class OperatorHandbook(ProgramTest):
     def test_pages(self):
-        pages = sorted((ROOT / "docs/reference/operators").glob("*.md"))
+        pages = sorted((ROOT / "docs/appendix/flag-jobs").glob("*.md"))
         self.assertTrue(pages)
         for page in pages:
             with self.subTest(page.name):

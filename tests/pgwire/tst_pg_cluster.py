@@ -6,8 +6,10 @@ import unittest.mock
 
 from machines import Machine
 from partitioned import NatsOrders, PartitionedTest
-from program import reserve_port
+from postgres_source import logical_server
+from program import ROOT, ProgramTest, reserve_port
 from serving import Subscription, connect
+from walkthrough import follow
 
 
 class Cluster(PartitionedTest):
@@ -74,6 +76,19 @@ class Cluster(PartitionedTest):
         self.machines[0].end()
         self.machines[0].start()
         self.check_all_machines(1, changes)
+
+
+class LiveViewPage(ProgramTest):
+    def test_it_runs_as_printed(self):
+        server = logical_server(type(self))
+
+        def slots():
+            return server.sql("SELECT slot_name FROM pg_replication_slots").strip()
+        follow(self, ROOT / "docs/jobs/live-view.md",
+               {"127.0.0.1:5432": f"127.0.0.1:{server.port}",
+                "127.0.0.1:5434": f"127.0.0.1:{reserve_port()}",
+                "foreshard_5f1c0a9e27b3d846": slots}, PGUSER="test")
+        self.assertEqual(slots(), "")
 
 
 if __name__ == "__main__":

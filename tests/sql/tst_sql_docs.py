@@ -2,7 +2,8 @@
 
 A block after a line "`NAME.ext`:" is a file. A `sql` block without an output holds for the rest of
 its page. Any other is run, and a `text` block after it is the output of `foreshard results`, or of
-`foreshard explain` if it begins with "Source". A job that needs a server is only explained.
+`foreshard explain` if it begins with "Source". A job that needs a server is only explained. `sh`
+blocks are skipped, so a job that its page deploys to a cluster runs in one process here.
 """
 import re
 import shutil
@@ -11,8 +12,9 @@ import unittest
 from program import ROOT, ProgramTest
 
 PAGES = [ROOT / "docs/jobs/sql.md", ROOT / "docs/start/coming-from-flink.md",
-         ROOT / "docs/jobs/results.md", ROOT / "docs/operating/sql-jobs.md",
-         *sorted((ROOT / "docs/reference/sql").glob("*.md"))]
+         ROOT / "docs/appendix/tuning/sql-jobs.md",
+         *sorted((ROOT / "docs/reference/sql").glob("*.md")),
+         *sorted((ROOT / "docs/appendix/sql").glob("*.md"))]
 BLOCK = re.compile(r"(?:`([\w-]+\.\w+)`:\n+)?^```(\w*)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 OUTPUT = re.compile(r"(^|;)\s*(SELECT|WITH|INSERT|CREATE MATERIALIZED)\b", re.IGNORECASE)
 SERVER = re.compile(r"(?<!dialect )= *'(upsert-)?(kafka|nats|zmq|postgres)")
@@ -33,7 +35,8 @@ class SqlDocs(ProgramTest):
     def follow(self, page):
         """Returns the number of outputs that were compared."""
         declared, compared = "", 0
-        blocks = BLOCK.findall(page.read_text("utf-8")) + [("", "", "")]
+        blocks = [block for block in BLOCK.findall(page.read_text("utf-8")) if block[1] != "sh"]
+        blocks.append(("", "", ""))
         for (name, language, text), (_, following, shown) in zip(blocks, blocks[1:]):
             if language != "sql":
                 if name:

@@ -2,7 +2,7 @@
 // What a view stands on, without a window: the scripted engine, a bridge on it and a theme.
 #include "tests/support/scripted_link.h"
 #include "ui/bridge/engine_bridge.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/theme/theme.h"
 
 #include <QCoreApplication>

@@ -1,7 +1,7 @@
 #pragma once
 // The frames of every test. The bytes of a record tell its offset unless a test gives others.
 #include "engine/common/base/check.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/common/wire/record_codec.h"
 
 #include <cstdint>

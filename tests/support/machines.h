@@ -1,6 +1,6 @@
 #pragma once
 // Makes the snapshot of one process that of a cluster.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <string>
 

@@ -560,9 +560,9 @@ CommandReply ScriptedLink::answerKill(const DrillCommand& drill)
 CommandReply ScriptedLink::answerLocate(const LocateCommand& locate) const
 {
     CommandReply reply;
-    reply.segmentsAsked = 24;
+    reply.segments.asked = 24;
     if (locate.byKey && locate.key.empty()) return reply;
-    reply.segmentsMaybe = 3;
+    reply.segments.maybe = 3;
     for (std::uint32_t i = 0; i < 3; ++i) {
         LocateHit hit;
         hit.verified = i != 2;

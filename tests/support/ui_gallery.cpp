@@ -8,18 +8,18 @@
 #include "tests/support/partitions.h"
 #include "tests/support/scripted_link.h"
 #include "ui/board/board_view.h"
-#include "ui/bridge/alert_watch.h"
+#include "ui/bridge/health/alert_watch.h"
 #include "ui/forecast/forecast_view.h"
 #include "ui/theme/translation.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
 #include "ui/views/correlation_view.h"
 #include "ui/window/cluster_window.h"
-#include "ui/window/drawer.h"
+#include "ui/window/status/drawer.h"
 #include "ui/widgets/handbook.h"
 #include "ui/window/main_window.h"
 #include "ui/window/report_dialog.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QApplication>
 #include <QComboBox>
@@ -203,7 +203,7 @@ private:
         shot(QStringLiteral("handbook-operator"),
              [this](MainWindow& window, ScriptedLink&, EngineBridge&) {
                  auto* book = new Handbook(theme_, &window);
-                 book->openPage(QStringLiteral("docs/reference/operators/tumbling.md"));
+                 book->openPage(QStringLiteral("docs/appendix/flag-jobs/tumbling.md"));
                  book->show();
              });
     }

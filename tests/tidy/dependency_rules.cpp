@@ -62,6 +62,40 @@ const FolderTable& allowedProgramFolders()
     return kTable;
 }
 
+// These divide a large module by subject. They share its library and its row.
+bool isSubjectFolder(const std::string& path)
+{
+    static const Names kFolders = {
+        "app/cli/cluster",
+        "app/cli/ctl",
+        "app/cli/run",
+        "engine/common/env/real/files",
+        "engine/common/model/job",
+        "engine/common/model/rows",
+        "engine/common/model/status",
+        "engine/connectors/broker/kafka",
+        "engine/connectors/broker/nats",
+        "engine/connectors/format/csv",
+        "engine/connectors/format/json",
+        "engine/connectors/source/files",
+        "engine/job/archive/replay",
+        "engine/job/archive/tracing",
+        "engine/query/pipeline/operators/aggregation",
+        "engine/query/pipeline/operators/joins",
+        "engine/query/pipeline/scalar/json",
+        "engine/query/pipeline/scalar/text",
+        "engine/query/sql/binding",
+        "engine/query/sql/functions",
+        "engine/query/sql/planning",
+        "engine/server/partition/worker",
+        "engine/server/pgwire/catalog",
+        "ui/bridge/commands",
+        "ui/bridge/health",
+        "ui/window/status",
+    };
+    return kFolders.contains(path);
+}
+
 // A top-level folder whose folders have an order.
 struct Tree {
     std::string root;          // "engine/"
@@ -71,7 +105,8 @@ struct Tree {
     std::string folderOf(std::string_view path) const
     {
         if (!startsWith(path, root)) return {};
-        return foreshard::tidy::folderOf(path.substr(root.size()));
+        const std::string folder = foreshard::tidy::folderOf(path.substr(root.size()));
+        return isSubjectFolder(root + folder) ? foreshard::tidy::folderOf(folder) : folder;
     }
     bool has(std::string_view folder) const
     {

@@ -9,16 +9,16 @@ namespace {
 // The names that reveal whether flags or SQL defined a job, and the paths that may use them.
 const std::map<std::string_view, std::vector<std::string_view>> kJobKindHomes = {
     {"isPipeline", {}},
-    {"kPipeline", {"engine/common/model/job.", "engine/query/operator/"}},
+    {"kPipeline", {"engine/common/model/job/job.", "engine/query/operator/"}},
     {"stageCountOf",
-     {"engine/common/model/job.", "engine/common/model/job_traits.cpp",
+     {"engine/common/model/job/job.", "engine/common/model/job/job_traits.cpp",
       "engine/query/pipeline/plan_codec.cpp", "engine/job/directory/job_meaning.cpp"}},
     {"sql::planOf",
      {// The factories of the interface and of the description.
       "engine/query/compiled/compiled_job.cpp", "engine/query/pipeline/table/describe_job.cpp",
       // The factories of the components that route or follow rows between stages.
       "engine/cluster/partition/cuts/batch_cut.cpp", "engine/dataflow/edge/placement_check.cpp",
-      "engine/dataflow/edge/stages/stage_driver.cpp", "engine/job/archive/locate.cpp",
+      "engine/dataflow/edge/stages/stage_driver.cpp", "engine/job/archive/tracing/locate.cpp",
       // The factories of the readers of SQL tables.
       "engine/query/pipeline/steps/computed_times.cpp", "engine/server/sql/retried_tables.cpp",
       "engine/query/pipeline/steps/declared_fields.cpp",

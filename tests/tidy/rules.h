@@ -53,5 +53,6 @@ void checkUnorderedLoops(const Files& files, Found& found);
 void checkPragmaOnce(const Files& files, Found& found);
 // Every .cpp stands in the CMakeLists.txt of its folder or of one above.
 void checkListedInCMake(const Files& files, Found& found);
+void checkFolderSizes(const Files& files, Found& found);
 
 }  // namespace foreshard::tidy

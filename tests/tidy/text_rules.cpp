@@ -177,4 +177,13 @@ void checkListedInCMake(const Files& files, Found& found)
     }
 }
 
+void checkFolderSizes(const Files& files, Found& found)
+{
+    constexpr std::size_t kFilesMax = 60;
+    std::map<std::string, std::size_t> counts;
+    for (const auto& file : files)
+        if (++counts[folderOf(file.path)] == kFilesMax + 1)
+            found.push_back({file.path, 1, "its folder has over 60 files: divide it by subject"});
+}
+
 }  // namespace foreshard::tidy

@@ -44,6 +44,7 @@ constexpr std::array kRules = {
     Rule{"unordered loops", checkUnorderedLoops},
     Rule{"pragma once", checkPragmaOnce},
     Rule{"listed in CMake", checkListedInCMake},
+    Rule{"folder sizes", checkFolderSizes},
 };
 
 struct Exception {
@@ -159,6 +160,7 @@ private Q_SLOTS:
     void message_searchedForWords_isReported();
     void header_withoutPragmaOnce_isReported();
     void source_thatNobodyBuilds_isReported();
+    void folder_withOverSixtyFiles_isReported();
     void jobKind_outsideAFactory_isReported();
     void tree_follows_data();
     void tree_follows();
@@ -259,7 +261,8 @@ void SourceRulesTest::console_whenItSeesTheEngine_isReported()
 {
     QCOMPARE(
         count(checkConsoleIncludes, "ui/board/a.h",
-              "#include \"engine/common/model/snapshot.h\"\n#include \"engine/common/base/ids.h\"\n"
+              "#include \"engine/common/model/status/snapshot.h\"\n"
+              "#include \"engine/common/base/ids.h\"\n"
               "#include \"ui/theme/palette.h\"\n#include <QWidget>\n#include <vector>\n"),
         std::size_t{0});
     QCOMPARE(count(checkConsoleIncludes, "ui/board/a.h",
@@ -464,6 +467,14 @@ void SourceRulesTest::source_thatNobodyBuilds_isReported()
              std::size_t{1});
     QCOMPARE(count(checkListedInCMake, {list, makeSourceFile("engine/c/b.cpp", "")}),
              std::size_t{1});
+}
+
+void SourceRulesTest::folder_withOverSixtyFiles_isReported()
+{
+    Files files(60, makeSourceFile("engine/a/b.cpp", ""));
+    QCOMPARE(count(checkFolderSizes, files), std::size_t{0});
+    files.push_back(files.front());
+    QCOMPARE(count(checkFolderSizes, files), std::size_t{1});
 }
 
 void SourceRulesTest::jobKind_outsideAFactory_isReported()

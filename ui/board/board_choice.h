@@ -1,7 +1,7 @@
 #pragma once
 // What somebody has chosen to see on the board: which figure, how dense, in which order, and which
 // shards. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/models/shard_metric.h"
 
 #include <QStringList>

@@ -1,8 +1,8 @@
 #pragma once
 // What the board paints: columns, ghost cards and the label of a drag. They hold values to show
 // and decide nothing. All share one BoardStyle, owned by the board.
-#include "engine/common/model/engine_sight.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/engine_sight.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/board/move_plan.h"
 #include "ui/bridge/snapshot_history.h"
 #include "ui/models/shard_metric.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Where columns and cards are: a column per node, the cards of a node in their order, as many
 // beside each other as fit. In a partitioned cluster, frames group the cards. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/board/board_choice.h"
 
 #include <QPointF>

@@ -1,7 +1,7 @@
 #include "ui/board/board_menus.h"
 
 #include "ui/board/move_plan.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 

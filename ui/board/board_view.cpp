@@ -5,7 +5,7 @@
 #include "ui/board/move_plan.h"
 #include "ui/board/partition_controls.h"
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"

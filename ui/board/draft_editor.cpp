@@ -1,7 +1,7 @@
 #include "ui/board/draft_editor.h"
 
+#include "ui/bridge/commands/plan_effect.h"
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/plan_effect.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"

@@ -2,8 +2,8 @@
 // What a move would do, from one snapshot: the forecast shown while a card hovers over a node.
 // Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
-#include "ui/bridge/plan_effect.h"
+#include "engine/common/model/status/snapshot.h"
+#include "ui/bridge/commands/plan_effect.h"
 
 #include <QString>
 

@@ -1,7 +1,7 @@
 #pragma once
 // All nodes on one line, under a board that has no room for all of their columns: a press goes to a
 // node's column, and shards can be dropped here.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/theme/theme.h"
 
 #include <QWidget>

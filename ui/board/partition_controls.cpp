@@ -1,8 +1,8 @@
 #include "ui/board/partition_controls.h"
 
 #include "ui/board/move_plan.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/shard_commands.h"
 
 #include <QBoxLayout>
 #include <QMenu>

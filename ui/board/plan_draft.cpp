@@ -2,11 +2,12 @@
 
 #include "ui/board/draft_editor.h"
 #include "ui/board/move_plan.h"
-#include "ui/bridge/command_change.h"
+#include "ui/bridge/commands/command_change.h"
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/proposal_command.h"
-#include "ui/bridge/shard_changes.h"
+#include "ui/bridge/commands/proposal_command.h"
+#include "ui/bridge/commands/shard_changes.h"
 #include "ui/bridge/shard_names.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
 #include "ui/widgets/rehearsal_card.h"
@@ -274,7 +275,7 @@ void PlanDraft::judge()
                        : tr("waiting for the engine\u2026");
     if (dryRun_)
         cost = changes ? costText(dryRun_->forecast)
-                       : withClusterNames(now, engineText(dryRun_->message));
+                       : withClusterNames(now, replyText(*dryRun_));
     if (accepted && std::holds_alternative<StandbyCommand>(body_)) cost = change.cost;
     if (!effect_.changes.empty())
         cost += u'\n' + tr("Forecast load") + QStringLiteral("   ") + changesText(effect_.changes);

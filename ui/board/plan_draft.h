@@ -3,7 +3,7 @@
 // and whether to carry it out. Steps can be gathered, to be one plan, and rehearsed. Qt thread
 // only.
 #include "ui/bridge/engine_bridge.h"
-#include "ui/bridge/plan_effect.h"
+#include "ui/bridge/commands/plan_effect.h"
 
 #include <QFrame>
 #include <QTimer>

@@ -1,7 +1,7 @@
 #include "ui/board/plan_tray.h"
 
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"

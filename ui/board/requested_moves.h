@@ -1,7 +1,7 @@
 #pragma once
 // The moves that the board has sent and no snapshot shows yet, and those in progress. Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <cstdint>
 #include <map>

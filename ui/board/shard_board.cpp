@@ -3,7 +3,7 @@
 #include "ui/board/board_accessible.h"
 #include "ui/bridge/paced_redraw.h"
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/theme/formatting.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 // A picture of a cluster in which the partitions of all jobs stand beside each other. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <optional>
 

@@ -1,6 +1,6 @@
 #pragma once
 // CapacityTime converts between wall time and the capacity clock, which a replay compresses. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,6 @@
 #pragma once
 // What the console keeps between its starts, in the user's folder for settings. No secrets.
-#include "ui/bridge/health.h"
+#include "ui/bridge/health/health.h"
 #include "ui/bridge/notes.h"
 
 #include <QSettings>

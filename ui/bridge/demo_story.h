@@ -1,6 +1,6 @@
 #pragma once
 // How far the demo's story has come. A demo's bridge has a DemoStory as its property "demoStory".
-#include "engine/common/model/history_period.h"
+#include "engine/common/model/status/history_period.h"
 
 #include <QObject>
 

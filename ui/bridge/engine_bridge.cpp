@@ -1,9 +1,10 @@
 #include "ui/bridge/engine_bridge.h"
 
-#include "ui/bridge/command_change.h"
+#include "engine/common/base/error_catalog.h"
+#include "ui/bridge/commands/command_change.h"
 #include "ui/bridge/future_picture.h"
 #include "ui/bridge/past_picture.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/theme/formatting.h"
 
 #include <QDateTime>
@@ -221,32 +222,28 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, const Se
     SentCommand sent{0, text, wallMs, nowMs(), asks, now->raft.commit};
     if (change && text.isEmpty()) sent.text = change->title;
     if (const auto* move = std::get_if<MoveCommand>(&body)) sent.move = *move;
-    const auto refuse = [&](Errc code, const char* message) -> std::uint64_t {
-        Q_EMIT replyArrived(commands_->refused(sent, code, message));
+    const auto refuse = [&](ErrorReason reason) -> std::uint64_t {
+        Q_EMIT replyArrived(commands_->refused(sent, errorOf(reason)));
         return 0;
     };
     const bool lost = linkState_ == LinkState::kLost;
     if (how.preview && lost) return 0;
     if (lost)
-        return refuse(Errc::kUnavailable,
-                      "not sent: the engine is not responding: wait until it reconnects");
+        return refuse(ErrorReason::kNotConnected);
     const bool failed = newest_ && newest_->state == EngineState::kFailed;
     if (failed && !asks && how.preview) return 0;
     if (failed && !asks)
-        return refuse(Errc::kUnavailable, "not sent: the engine has failed: restart it to resume");
+        return refuse(ErrorReason::kEngineFailed);
     if (newest_ && isSkewed(newest_->protocol) && !asks) {
         if (how.preview) return 0;
-        return refuse(Errc::kReadOnly,
-                      "not sent: the engine uses another protocol: use a console of its version");
+        return refuse(ErrorReason::kOtherProtocol);
     }
     if (rewound_ && !how.preview && !asks)
-        return refuse(Errc::kStale,
-                      "not sent: the console is showing the past: return to live first");
+        return refuse(ErrorReason::kShowingThePast);
     if (change && !how.preview) {
         const GateVerdict verdict = judgeChange(access_, withWarning(*change, how.warning));
         if (verdict == GateVerdict::kRefuse)
-            return refuse(Errc::kReadOnly,
-                          "not sent: the console is read-only: reopen it with changes allowed");
+            return refuse(ErrorReason::kReadOnlyConsole);
         if (verdict == GateVerdict::kAsk && !how.confirmed) {
             askBeforeSending(*this, {body}, text, how);
             return 0;
@@ -264,7 +261,7 @@ std::uint64_t EngineBridge::send(CommandBody body, const QString& text, const Se
         return sent.id;
     }
     if (sent.id == 0)
-        return refuse(Errc::kBusy, "not sent: the command queue is full: try again in a moment");
+        return refuse(ErrorReason::kQueueFull);
     commands_->sent(sent);
     patience_.start(kLookForAnswers);
     if (how.onSent) how.onSent(sent.id);

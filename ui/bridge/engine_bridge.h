@@ -4,11 +4,11 @@
 // number of them between two turns of the event loop gives one snapshotChanged().
 // Qt thread only, but for the link's wake-up. The link must outlive the bridge.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "engine/common/model/version_skew.h"
-#include "ui/bridge/change_gate.h"
-#include "ui/bridge/command_ledger.h"
-#include "ui/bridge/condition.h"
+#include "ui/bridge/commands/change_gate.h"
+#include "ui/bridge/commands/command_ledger.h"
+#include "ui/bridge/health/condition.h"
 #include "ui/bridge/engine_link.h"
 #include "ui/bridge/insight.h"
 #include "ui/bridge/shared_selection.h"

@@ -2,9 +2,9 @@
 // The console's only way to an engine, embedded or remote: commands in, snapshots and replies out.
 // A widget cannot tell which it is. Implemented in app/, faked in tests.
 #include "engine/common/model/command.h"
-#include "engine/common/model/engine_sight.h"
-#include "engine/common/model/history_period.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/engine_sight.h"
+#include "engine/common/model/status/history_period.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <cstdint>
 #include <functional>

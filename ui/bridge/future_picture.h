@@ -1,7 +1,7 @@
 #pragma once
 // The future according to one snapshot, in wall time: load curves, planned actions, and the cluster
 // as it is forecast to be. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/future_texts.h"
 
 #include <QString>

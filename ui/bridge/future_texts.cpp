@@ -1,8 +1,8 @@
 #include "ui/bridge/future_texts.h"
 
 #include "ui/bridge/capacity_time.h"
+#include "ui/bridge/commands/scaling_effect.h"
 #include "ui/bridge/future_picture.h"
-#include "ui/bridge/scaling_effect.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>

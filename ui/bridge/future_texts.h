@@ -1,6 +1,6 @@
 #pragma once
 // The forecast and its savings in words. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QString>
 

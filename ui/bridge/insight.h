@@ -4,7 +4,7 @@
 #include "engine/common/base/result.h"
 #include "engine/common/base/work_count.h"
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/engine_link.h"
 #include "ui/bridge/result_rows.h"
 #include "ui/bridge/snapshot_history.h"

@@ -1,7 +1,7 @@
 #include "ui/bridge/partition_texts.h"
 
 #include "ui/bridge/all_jobs.h"
-#include "ui/bridge/cluster_changes.h"
+#include "ui/bridge/commands/cluster_changes.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/theme/formatting.h"
 
@@ -182,7 +182,7 @@ std::optional<Change> partitionedChange(const CommandBody& body, const ClusterSn
     }
     if (const auto* rescale = std::get_if<RescaleCommand>(&body))
         return Change{
-            QObject::tr("Rescale each stage of each partition to %1 shards").arg(rescale->shards),
+            QObject::tr("Reshard each stage of each partition to %1 shards").arg(rescale->shards),
             QObject::tr("Apply change"),
             QObject::tr("Each affected shard pauses briefly."),
             {},

@@ -1,8 +1,8 @@
 #pragma once
 // Names of partitions, and the gate's descriptions of changes to a partitioned cluster. Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
-#include "ui/bridge/change_gate.h"
+#include "engine/common/model/status/snapshot.h"
+#include "ui/bridge/commands/change_gate.h"
 
 #include <optional>
 

@@ -1,7 +1,7 @@
 #include "ui/bridge/past_picture.h"
 
-#include "engine/common/model/machine_silence.h"
-#include "ui/bridge/outages.h"
+#include "engine/common/model/status/machine_silence.h"
+#include "ui/bridge/health/outages.h"
 
 #include <algorithm>
 #include <iterator>

@@ -1,6 +1,6 @@
 #pragma once
 // The cluster as it was at a moment, put together from what the console remembers. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/snapshot_history.h"
 
 #include <memory>

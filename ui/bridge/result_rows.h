@@ -2,8 +2,8 @@
 // What an operator has made of the stream, as the console asks for it and is told.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/ids.h"
-#include "engine/common/model/event_time.h"
-#include "engine/common/model/operator_figures.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/common/model/status/operator_figures.h"
 
 #include <cstdint>
 #include <optional>

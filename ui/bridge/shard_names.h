@@ -1,6 +1,6 @@
 #pragma once
 // What the console calls shards and nodes, given the cluster that they belong to. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/theme/formatting.h"
 
 #include <QRegularExpression>

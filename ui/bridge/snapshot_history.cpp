@@ -1,6 +1,6 @@
 #include "ui/bridge/snapshot_history.h"
 
-#include "ui/bridge/outages.h"
+#include "ui/bridge/health/outages.h"
 
 #include <algorithm>
 #include <iterator>

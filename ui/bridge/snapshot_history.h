@@ -2,9 +2,9 @@
 // The history that the console holds in memory, bounded: live snapshots merged with periods read
 // from the engine. Samples are ordered by time but unevenly spaced, so only outages() marks a gap.
 // Pure; no Qt, no clock.
-#include "engine/common/model/history_period.h"
-#include "engine/common/model/interval_change.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/history_period.h"
+#include "engine/common/model/status/interval_change.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,5 +1,6 @@
 #include "ui/bridge/time_range.h"
 
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <algorithm>
@@ -111,7 +112,7 @@ void TimeRange::takeHistory()
     const std::optional<Result<HistoryPeriod>> answer = link_.takeHistory();
     if (!answer) return;
     loading_ = false;
-    problem_ = answer->ok() ? QString() : engineText(answer->error().message);
+    problem_ = answer->ok() ? QString() : errorText(answer->error());
     if (answer->ok())
         history_.merge(**answer);
     else

@@ -22,14 +22,6 @@ bool missedTarget(const DrillSnapshot& drill)
 QString drillOutcome(const DrillSnapshot& drill)
 {
     if (!drill.over) return QObject::tr("in progress");
-    const bool kills = drill.kind == DrillKind::kKillNode || drill.kind == DrillKind::kKillLeader;
-    if (kills && drill.partitions > 0 && drill.shards == 0) {
-        // Each clause has its own translation.
-        QStringList clauses = QString::fromStdString(drill.outcome).split(QStringLiteral("; "));
-        for (QString& clause : clauses)
-            clause = engineText(clause.toStdString());
-        return clauses.join(QStringLiteral("; "));
-    }
     if (drill.kind != DrillKind::kKillNode || drill.shards == 0) return engineText(drill.outcome);
     const QString lost = drill.framesLost == 0
                              ? QObject::tr("nothing lost")

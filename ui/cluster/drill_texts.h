@@ -1,7 +1,7 @@
 #pragma once
 // Describes the drills, their possible targets and their results. Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QStringList>
 

@@ -1,6 +1,7 @@
 #include "ui/cluster/invitation_dialog.h"
 
 #include "ui/cluster/cluster_panel.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QClipboard>
@@ -95,7 +96,7 @@ void InvitationDialog::takeReply(const CommandReply& reply)
 {
     if (request_ == 0 || reply.id != request_) return;
     invitation_ = plainText(reply.joinToken, 4000);
-    QString text = engineText(reply.message);
+    QString text = replyText(reply);
     if (!invitation_.isEmpty())
         text =
             tr("Copy the invitation now: it is not stored. It is a secret, and is valid until "

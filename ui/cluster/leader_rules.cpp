@@ -1,6 +1,6 @@
 #include "ui/cluster/leader_rules.h"
 
-#include "ui/bridge/quorum.h"
+#include "ui/bridge/health/quorum.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>

@@ -1,6 +1,6 @@
 #pragma once
 // Names the members of the control log, and explains which leader changes are possible. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QString>
 

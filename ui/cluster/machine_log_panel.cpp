@@ -2,6 +2,7 @@
 
 #include "ui/bridge/console_hooks.h"
 #include "ui/bridge/work_aside.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QLineEdit>
@@ -54,7 +55,7 @@ Work<Bytes> MachineLogPanel::reader() const
         Command command;
         command.body = request;
         FS_TRY(const CommandReply reply, ask(command, std::chrono::seconds(5)));
-        if (!reply.ok) return Error{reply.code, reply.message};
+        if (!reply.ok) return reply.error();
         return reply.log;
     };
 }
@@ -70,7 +71,7 @@ void MachineLogPanel::poll()
                        filter = filter_->text()](const Result<Bytes>& log) {
         reading_ = false;
         if (machine != machine_ || filter != filter_->text()) return poll();
-        if (!log.ok()) return showLines({}, engineText(log.error().message));
+        if (!log.ok()) return showLines({}, errorText(log.error()));
         showLines(QString::fromStdString(*log).trimmed(),
                   filter.isEmpty() ? tr("The log is empty.") : tr("No line matches the filter."));
     };

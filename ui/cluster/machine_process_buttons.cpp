@@ -3,6 +3,7 @@
 #include "engine/common/model/maintenance.h"
 #include "ui/bridge/console_hooks.h"
 #include "ui/bridge/work_aside.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/change_dialog.h"
 
@@ -66,7 +67,7 @@ void MachineProcessButtons::confirm(const Change& change, const Work<bool>& work
         workAside(this, work, [this](const Result<bool>& outcome) {
             working_ = false;
             problem_->setVisible(!outcome.ok());
-            if (!outcome.ok()) problem_->setText(engineText(outcome.error().message));
+            if (!outcome.ok()) problem_->setText(errorText(outcome.error()));
             refresh();
         });
     });

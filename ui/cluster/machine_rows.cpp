@@ -1,7 +1,7 @@
 #include "ui/cluster/machine_rows.h"
 
-#include "engine/common/model/machine_silence.h"
 #include "engine/common/model/maintenance.h"
+#include "engine/common/model/status/machine_silence.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>

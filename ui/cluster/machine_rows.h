@@ -1,6 +1,6 @@
 #pragma once
 // The rows of the Machines view: a cluster's machines, or the nodes of a single process. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QStringList>
 

@@ -65,7 +65,7 @@ DeployDialog::DeployDialog(EngineBridge& bridge, ManageJobCommand command, Done 
         // Without a reply, the task may have started all the same.
         if (step_ == Step::kRunning && sent_ == reply.id && !reply.ok
             && reply.code != Errc::kTimeout)
-            fail({reply.code, reply.message});
+            fail(reply.error());
     });
     connect(&timer_, &QTimer::timeout, this, [this] {
         if (step_ == Step::kChecking) poll();

@@ -79,7 +79,7 @@ Change describeJobCommand(const ManageJobCommand& command, const JobChangePlan& 
                                  QObject::tr("Roll back"), plan);
         case JobAction::kRescale:
             return plannedChange(QObject::tr("Change the number of partitions"),
-                                 QObject::tr("Rescale"), plan);
+                                 QObject::tr("Repartition"), plan);
         case JobAction::kBackUp:
             return {QObject::tr("Back up the job"),
                     QObject::tr("Back up"),
@@ -88,8 +88,8 @@ Change describeJobCommand(const ManageJobCommand& command, const JobChangePlan& 
                     {},
                     true};
         case JobAction::kStop:
-            return {QObject::tr("Stop the job"),
-                    QObject::tr("Stop"),
+            return {QObject::tr("Pause the job"),
+                    QObject::tr("Pause"),
                     QObject::tr("The job stops reading until it is resumed. The machines keep "
                                 "running and serve its results."),
                     {},

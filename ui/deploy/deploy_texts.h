@@ -1,7 +1,7 @@
 #pragma once
 // The changes of a cluster's job in words. Pure.
 #include "engine/common/model/scaling/job_reports.h"
-#include "ui/bridge/change_gate.h"
+#include "ui/bridge/commands/change_gate.h"
 
 namespace foreshard::ui {
 

@@ -1,7 +1,7 @@
 #include "ui/forecast/capacity_scene.h"
 
 #include "ui/bridge/capacity_time.h"
-#include "ui/bridge/scaling_effect.h"
+#include "ui/bridge/commands/scaling_effect.h"
 #include "ui/theme/formatting.h"
 
 #include <QObject>

@@ -1,7 +1,7 @@
 #include "ui/forecast/demo_view.h"
 
+#include "ui/bridge/commands/scaling_effect.h"
 #include "ui/bridge/console_hooks.h"
-#include "ui/bridge/scaling_effect.h"
 #include "ui/forecast/card_list.h"
 #include "ui/forecast/demo_texts.h"
 #include "ui/theme/formatting.h"

@@ -1,6 +1,6 @@
 #include "ui/bridge/capacity_time.h"
-#include "ui/bridge/checkpoint_effect.h"
-#include "ui/bridge/scaling_effect.h"
+#include "ui/bridge/commands/checkpoint_effect.h"
+#include "ui/bridge/commands/scaling_effect.h"
 #include "ui/forecast/forecast_cards.h"
 #include "ui/forecast/rate_backtest.h"
 #include "ui/theme/formatting.h"

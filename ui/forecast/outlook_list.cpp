@@ -1,6 +1,6 @@
 #include "ui/forecast/outlook_list.h"
 
-#include "ui/bridge/diagnosis_texts.h"
+#include "ui/bridge/health/diagnosis_texts.h"
 #include "ui/forecast/card_list.h"
 #include "ui/theme/formatting.h"
 

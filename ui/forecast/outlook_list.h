@@ -1,6 +1,6 @@
 #pragma once
 // OutlookList shows each forecast that can become a warning, with its curve, band and accuracy.
-#include "engine/common/model/diagnosis.h"
+#include "engine/common/model/status/diagnosis.h"
 #include "ui/theme/theme.h"
 
 #include <QScrollArea>

@@ -1,6 +1,6 @@
 #include "ui/heatmap/heatmap_grid.h"
 
-#include "ui/bridge/outages.h"
+#include "ui/bridge/health/outages.h"
 
 #include <algorithm>
 #include <utility>

@@ -2,7 +2,7 @@
 
 #include "ui/bridge/paced_redraw.h"
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/inspector/shard_answer.h"
 #include "ui/theme/formatting.h"

@@ -1,6 +1,6 @@
 #pragma once
 // What somebody wants to know of a shard or a node first, in sentences. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QString>
 

@@ -3,6 +3,7 @@
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/bridge/work_aside.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
 
@@ -73,7 +74,7 @@ void WhySheet::ask(ShardId shard, std::optional<WallMillis> at)
               [this, shard, asked = ++asked_](const Result<std::string>& answer) {
                   if (asked != asked_) return;
                   if (answer.ok()) return write(*answer_, *answer, shard, *bridge_.newest());
-                  answer_->setPlainText(engineText(answer.error().message));
+                  answer_->setPlainText(errorText(answer.error()));
               });
     show();
     raise();

@@ -1,7 +1,7 @@
 #pragma once
 // Whether a checkpoint still exists. Always ask with the newest snapshot, even while an earlier
 // moment is shown, because a restore acts on the present. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QString>
 

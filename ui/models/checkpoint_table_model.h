@@ -1,7 +1,7 @@
 #pragma once
 // All checkpoints the console has seen, newest first: the timeline as a table, for reading, sorting
 // by eye and screen readers.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/snapshot_history.h"
 #include "ui/models/event_feed_model.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 // Events that match a typed text and a least severity; keeps the order of its source.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QSortFilterProxyModel>
 

@@ -1,5 +1,6 @@
 #include "ui/models/event_table_model.h"
 
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QColor>
@@ -44,7 +45,7 @@ QString EventTableModel::cell(const EventSnapshot& row, int column) const
         case kKind:
             return engineText(nameOf(row.kind));
         case kText:
-            return engineText(row.text, kWholeMessage);
+            return eventText(row, kWholeMessage);
         default:
             return {};
     }

@@ -1,6 +1,6 @@
 #pragma once
 // What the engine said happened, newest first. Texts come from the engine and are plain text.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/snapshot_history.h"
 #include "ui/models/event_feed_model.h"
 #include "ui/theme/theme.h"

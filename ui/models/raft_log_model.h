@@ -1,6 +1,6 @@
 #pragma once
 // Changes of the shard map from the control log, newest first, each in words.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/snapshot_history.h"
 #include "ui/models/event_feed_model.h"
 

@@ -1,6 +1,6 @@
 #include "ui/models/raft_member_model.h"
 
-#include "ui/bridge/quorum.h"
+#include "ui/bridge/health/quorum.h"
 #include "ui/theme/formatting.h"
 
 #include <algorithm>

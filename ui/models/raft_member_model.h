@@ -1,7 +1,7 @@
 #pragma once
 // The members of the group that keeps the control log: role, how far each has the log, when it was
 // last heard. As many rows as the engine names, no more.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QAbstractTableModel>
 

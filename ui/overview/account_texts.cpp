@@ -1,7 +1,7 @@
 #include "ui/overview/account_texts.h"
 
+#include "ui/bridge/health/waiting_rows.h"
 #include "ui/bridge/stage_names.h"
-#include "ui/bridge/waiting_rows.h"
 
 namespace foreshard::ui {
 namespace {

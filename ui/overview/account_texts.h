@@ -1,7 +1,7 @@
 #pragma once
 // The accounts of a job's sources and stages, and what each of their numbers means. Pure.
 #include "engine/common/model/inquiry.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QStringList>
 

@@ -1,6 +1,6 @@
 #pragma once
 // AlertsPanel lists the most urgent alerts. Each leads to its cause.
-#include "ui/bridge/alert_watch.h"
+#include "ui/bridge/health/alert_watch.h"
 #include "ui/overview/titled_panel.h"
 
 #include <array>

@@ -1,7 +1,8 @@
 #include "ui/overview/diagnosis_banner.h"
 
-#include "ui/bridge/diagnosis_texts.h"
+#include "ui/bridge/health/diagnosis_texts.h"
 #include "ui/overview/waiting_notice.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QGridLayout>
@@ -65,7 +66,8 @@ void DiagnosisBanner::refresh(const HealthLimits& limits)
                && bridge_.linkState() != LinkState::kLost
                && (worst == nullptr || worst->id != u"waiting"));
     if (isHidden()) return;
-    QString sentence = engineText(diagnosis.summary);
+    const std::string code = diagnosis.findings.empty() ? "" : diagnosis.findings.front().code;
+    QString sentence = findingText(code, diagnosis.summary);
     QStringList details;
     if (worst != nullptr && diagnosis.findings.empty())
         sentence = tr("%1, but %2").arg(sentence, worst->text);

@@ -1,7 +1,7 @@
 #pragma once
 // DiagnosisBanner opens the Overview with the engine's sentence, the remedy, and where the time
 // goes. It is hidden for a moment without a diagnosis.
-#include "ui/bridge/alert_watch.h"
+#include "ui/bridge/health/alert_watch.h"
 #include "ui/theme/theme.h"
 
 #include <QFrame>

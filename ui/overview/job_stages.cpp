@@ -1,9 +1,9 @@
 #include "ui/overview/job_stages.h"
 
-#include "engine/common/model/finding_codes.h"
-#include "engine/common/model/row_account.h"
-#include "engine/common/model/time_shares.h"
-#include "ui/bridge/diagnosis_texts.h"
+#include "engine/common/model/status/finding_codes.h"
+#include "engine/common/model/status/row_account.h"
+#include "engine/common/model/status/time_shares.h"
+#include "ui/bridge/health/diagnosis_texts.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/overview/account_texts.h"

@@ -1,6 +1,6 @@
 #pragma once
 // The stages of a job and the links between them, as texts for the job graph. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QStringList>
 

@@ -2,6 +2,7 @@
 
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/work_aside.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <cstdlib>
@@ -110,13 +111,13 @@ void LiveTail::takeReply(const CommandReply& reply)
 {
     if (awaited_ == 0 || reply.id != awaited_) return;
     awaited_ = 0;
-    take(reply.ok ? Result<Tail>(reply.tail) : Error{reply.code, reply.message});
+    take(reply.ok ? Result<Tail>(reply.tail) : reply.error());
 }
 
 void LiveTail::take(const Result<Tail>& tail)
 {
     if (bridge_.paused()) return;
-    problem_ = tail.ok() ? QString() : engineText(tail.error().message);
+    problem_ = tail.ok() ? QString() : errorText(tail.error());
     if (!tail.ok()) tail_ = {};
     // Restarted nodes have no rows, but the last ones seen are still the newest.
     if (tail.ok() && !tail->input.empty()) tail_.input = tail->input;

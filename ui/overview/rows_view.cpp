@@ -3,6 +3,7 @@
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/overview/waiting_notice.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/plain_table.h"
 
@@ -179,7 +180,7 @@ void RowsView::listRows()
                   isListing_ = false;
                   if (isOutdated_) return listRows();
                   found.ok() ? showFindings(kind, *found)
-                             : listed_->setText(engineText(found.error().message));
+                             : listed_->setText(errorText(found.error()));
               });
 }
 

@@ -1,6 +1,6 @@
 #include "ui/overview/waiting_notice.h"
 
-#include "ui/bridge/waiting_rows.h"
+#include "ui/bridge/health/waiting_rows.h"
 #include "ui/theme/tokens.h"
 
 #include <QAction>

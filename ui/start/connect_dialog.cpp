@@ -2,6 +2,7 @@
 
 #include "ui/bridge/work_aside.h"
 #include "ui/start/form_parts.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QComboBox>
@@ -55,7 +56,7 @@ ConnectDialog::ConnectDialog(ConnectHost host, const SavedCluster& cluster, QWid
     connect(cancel, &QPushButton::clicked, this, &QDialog::reject);
     connect(connect_, &QPushButton::clicked, this, [this] {
         const Status opened = host_.open(request());
-        opened.ok() ? accept() : showNote(*outcome_, engineText(opened.error().message), true);
+        opened.ok() ? accept() : showNote(*outcome_, errorText(opened.error()), true);
     });
     followInput();
 }
@@ -120,8 +121,7 @@ void ConnectDialog::test()
     workAside(this, host_.test(request()), [this, asked = edits_](const Result<QString>& found) {
         if (asked != edits_) return;
         test_->setEnabled(true);
-        showNote(*outcome_, found.ok() ? *found : engineText(found.error().message, 1000),
-                 !found.ok());
+        showNote(*outcome_, found.ok() ? *found : errorText(found.error(), 1000), !found.ok());
     });
 }
 

@@ -61,7 +61,7 @@ JobActions::JobActions(JobContext context, Access access, QWidget* owner)
     add(JobAct::kEdit, tr("Edit the job: source, aggregates, sinks\u2026"), tr("Edit\u2026"));
     action(JobAct::kEdit)->setObjectName(QStringLiteral("jobEdit"));
     add(JobAct::kVersions, tr("Versions and rollback"), {});
-    add(JobAct::kRescale, tr("Rescale the job: number of partitions\u2026"), tr("Rescale\u2026"));
+    add(JobAct::kRescale, tr("Repartition the job\u2026"), tr("Repartition\u2026"));
     add(JobAct::kBackUp, tr("Back up the job"), tr("Back up"));
     add(JobAct::kCancel, tr("Cancel the change of the job"), tr("Cancel the change"));
     add(JobAct::kDuplicate, tr("Duplicate the job\u2026"), tr("Duplicate\u2026"));
@@ -128,6 +128,8 @@ void JobActions::enableForCluster(const JobSnapshot& job)
     const bool isFree = engine_->takesCommands() && !isBusy;
     const bool hasJob = job.phase != JobPhase::kNoJob;
     action(JobAct::kStart)->setIconText(tr("Resume"));
+    action(JobAct::kStop)->setText(tr("Pause the job"));
+    action(JobAct::kStop)->setIconText(tr("Pause"));
     action(JobAct::kStart)->setEnabled(isFree && job.phase == JobPhase::kStopped);
     for (const JobAct act : {JobAct::kStop, JobAct::kRescale})
         action(act)->setEnabled(isFree && job.phase == JobPhase::kRunning);
@@ -161,6 +163,8 @@ void JobActions::enableForLocalJob()
     action(JobAct::kStart)
         ->setIconText(target.state == JobState::kNew ? tr("Start") : tr("Resume"));
     action(JobAct::kStart)->setEnabled(known && !target.active() && !planning_);
+    action(JobAct::kStop)->setText(tr("Stop the job"));
+    action(JobAct::kStop)->setIconText(tr("Stop"));
     action(JobAct::kStop)
         ->setEnabled(engine_ != nullptr ? engine_->newest() && engine_->takesCommands()
                                               && !isPartitioned(engine_->newest().get())

@@ -1,7 +1,7 @@
 #pragma once
 // The life cycle of a local job or of a cluster's job as actions, for menus and buttons. Every
 // change passes the gate.
-#include "ui/bridge/change_gate.h"
+#include "ui/bridge/commands/change_gate.h"
 #include "ui/start/job_service.h"
 #include "ui/theme/theme.h"
 

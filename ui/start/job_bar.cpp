@@ -79,7 +79,7 @@ JobBar::Content JobBar::contentOf(const JobSnapshot& job) const
         && actions_.msSinceTaskEnded() < kImportantOutcomeMs)
         content.news = task.id;
     else
-        content.text = isStopped ? tr("The job is stopped, and reads no input.") : QString();
+        content.text = isStopped ? tr("The job is paused, and reads no input.") : QString();
     content.failed = content.failed && content.news != 0;
     return content;
 }

@@ -1,6 +1,6 @@
 #pragma once
 // The states and changes of jobs in words. Pure.
-#include "ui/bridge/change_gate.h"
+#include "ui/bridge/commands/change_gate.h"
 #include "ui/start/job_service.h"
 
 namespace foreshard::ui {

@@ -4,9 +4,9 @@
 #include "engine/common/base/ids.h"
 #include "engine/common/base/result.h"
 #include "engine/common/base/time.h"
-#include "engine/common/model/engine_sight.h"
+#include "engine/common/model/status/engine_sight.h"
 #include "engine/common/model/load.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QString>
 #include <QStringList>
@@ -61,7 +61,8 @@ QString errcSentence(Errc code);
 // length. Show it only in widgets set to plain text.
 QString plainText(const std::string& text, int lengthMax = 400);
 
-// The same for a sentence of the engine, in the language of the console if its words are known.
+// The same for a text of the engine. A fixed word or phrase is translated; for errors and events,
+// see coded_texts.h.
 QString engineText(const std::string& text, int lengthMax = 400);
 
 // A number of a table as programs read it, whatever the language: "4,2 MB" is "4.2 MB".

@@ -8,7 +8,11 @@
 
 // The resources live in a static library: without this call the linker would leave them out.
 // Q_INIT_RESOURCE must stand outside every namespace.
-static void initResources() { Q_INIT_RESOURCE(foreshard); }
+static void initResources()
+{
+    Q_INIT_RESOURCE(foreshard);
+    Q_INIT_RESOURCE(manual);
+}
 
 namespace foreshard::ui {
 namespace {

@@ -1,13 +1,10 @@
 #pragma once
 // The console's texts in another language than English, from resources/translations. A text is
-// translated once, wherever it is shown: contexts are not told apart. What the engine says comes
-// with names and numbers in it, so it is translated by patterns (context "engine"); a sentence that
-// none fits stays English, as in the logs.
+// translated once, wherever it is shown: contexts are not told apart. The context "engine" has
+// the engine's fixed words, and the wording of its codes (coded_texts.h).
 #include <QHash>
 #include <QStringList>
 #include <QTranslator>
-
-#include <vector>
 
 class QXmlStreamReader;
 
@@ -23,19 +20,9 @@ public:
                       int n = -1) const override;
 
 private:
-    // "%1 is gone: %2": what stands around the places, and the translation with the same places.
-    // Of them %L1 takes a number only.
-    struct Pattern {
-        QStringList pieces;
-        std::vector<bool> numbers;  // for each place
-        QString text;
-        qsizetype letters = 0;  // in all pieces
-    };
-    void readMessage(QXmlStreamReader& xml, bool ofEngine);
-    QString translated(const QString& said) const;
+    void readMessage(QXmlStreamReader& xml);
 
     QHash<QString, QStringList> texts_;  // by source and comment; two when it has a plural
-    std::vector<Pattern> patterns_;      // the one with the most letters first
 };
 
 struct Language {

@@ -1,6 +1,6 @@
 #include "ui/timeline/savepoint_panel.h"
 
-#include "ui/bridge/checkpoint_changes.h"
+#include "ui/bridge/commands/checkpoint_changes.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/models/checkpoint_status.h"
 #include "ui/models/text_rows_model.h"
@@ -88,7 +88,7 @@ SavepointPanel::SavepointPanel(EngineBridge& bridge, QWidget* parent)
       shard_(new QComboBox{this}),
       name_(new QLineEdit{this}),
       create_(new QPushButton{tr("Create savepoint"), this}),
-      restore_(new QPushButton{tr("Restore\u2026"), this}),
+      restore_(new QPushButton{tr("Rewind\u2026"), this}),
       release_(new QPushButton{tr("Release\u2026"), this}),
       note_(new QLabel{this}),
       model_(new TextRowsModel{{tr("Savepoint"), tr("Shard"), tr("Created (UTC)"), tr("Status"),

@@ -77,7 +77,7 @@ TimelineDetails::TimelineDetails(const Theme& theme, QWidget* parent)
                   &TimelineDetails::pinWanted);
     acts->addWidget(pin_);
     restore_ =
-        addAct(tr("Restore\u2026"), tr("Loads this checkpoint and replays the records after it"),
+        addAct(tr("Rewind\u2026"), tr("Loads this checkpoint and replays the records after it"),
                &TimelineDetails::restoreWanted);
     acts->addWidget(restore_);
     acts->addWidget(addAct(tr("Show this moment"),

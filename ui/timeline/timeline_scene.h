@@ -3,7 +3,7 @@
 // steps, moves and recoveries, and marks that concern every lane (a node lost, a new term). Fed
 // from the console's history and bounded; it has no widget, clock or colour. Times are wall
 // milliseconds.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/snapshot_history.h"
 #include "ui/timeline/timeline_coordinates.h"
 

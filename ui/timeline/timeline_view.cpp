@@ -1,8 +1,8 @@
 #include "ui/timeline/timeline_view.h"
 
-#include "ui/bridge/checkpoint_effect.h"
+#include "ui/bridge/commands/checkpoint_effect.h"
 #include "ui/bridge/paced_redraw.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/models/checkpoint_table_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/timeline/savepoint_panel.h"

@@ -1,7 +1,8 @@
 #include "ui/tree/new_cluster_dialog.h"
 
-#include "engine/common/model/machine_silence.h"
+#include "engine/common/model/status/machine_silence.h"
 #include "ui/start/form_parts.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/tree/new_cluster_form.h"
 
@@ -121,7 +122,7 @@ void NewClusterDialog::createCluster()
     if (const QString missing = form_->obstacle(); !missing.isEmpty())
         return showStep(Step::kForm, missing);
     const Result<SavedCluster> made = host_.create(form_->cluster());
-    if (!made.ok()) return showStep(Step::kForm, engineText(made.error().message));
+    if (!made.ok()) return showStep(Step::kForm, errorText(made.error()));
     cluster_ = *made;
     followStart();
 }

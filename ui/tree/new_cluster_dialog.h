@@ -1,7 +1,7 @@
 #pragma once
 // Creates a cluster: the form, the progress, and for several computers the join commands with
 // their arrivals. Closing the dialog does not interrupt the creation.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/saved_clusters.h"
 #include "ui/theme/theme.h"
 #include "ui/tree/new_cluster.h"

@@ -1,10 +1,11 @@
 #include "ui/views/correlation_start.h"
 
-#include "engine/common/model/job_traits.h"
+#include "engine/common/model/job/job_traits.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/plain_table.h"
 #include "ui/widgets/shard_lanes.h"
@@ -252,7 +253,7 @@ void CorrelationStart::work(Work<std::string> work, const QString& doing)
         this, std::move(work),
         [this, allow](const Result<std::string>& answer) {
             allow(true);
-            checked_->setText(engineText(answer.ok() ? *answer : answer.error().message));
+            checked_->setText(answer.ok() ? engineText(*answer) : errorText(answer.error()));
         },
         tell);
 }

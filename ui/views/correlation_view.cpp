@@ -1,8 +1,9 @@
 #include "ui/views/correlation_view.h"
 
-#include "engine/common/model/job_traits.h"
+#include "engine/common/model/job/job_traits.h"
 #include "ui/models/locate_hits_model.h"
 #include "ui/overview/trace_path.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/correlation_start.h"
 #include "ui/views/record_life.h"
@@ -125,7 +126,7 @@ void CorrelationView::trace(const Inquiry& inquiry)
     told_.loading->setText(tr("%1: searching\u2026").arg(what_));
     pages_->setCurrentIndex(kLoading);
     found_.path->trace(inquiry, [this](const Result<Findings>& found) {
-        if (!found.ok()) return fail(engineText(found.error().message));
+        if (!found.ok()) return fail(errorText(found.error()));
         const bool isFound = !found->steps.empty();
         QStringList lines;
         if (!isFound)
@@ -386,12 +387,12 @@ void CorrelationView::take(const CommandReply& reply)
     pending_ = 0;
     patience_.stop();
     if (!reply.ok) {
-        fail(reply.message.empty() ? errcSentence(reply.code) : engineText(reply.message));
+        fail(errorText(reply.error()));
         return;
     }
     const QString asked =
         tr("%1 segments checked, %2 candidates")
-            .arg(formatCount(reply.segmentsAsked), formatCount(reply.segmentsMaybe));
+            .arg(formatCount(reply.segments.asked), formatCount(reply.segments.maybe));
     if (reply.hits.empty()) {
         told_.nothing->setText(
             tr("%1 was not found: %2. It may be older than the retained records.")

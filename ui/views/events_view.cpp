@@ -3,6 +3,7 @@
 #include "ui/models/event_filter_model.h"
 #include "ui/models/event_recovery_model.h"
 #include "ui/models/event_table_model.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/save_page.h"
 #include "ui/widgets/empty_label.h"
@@ -290,7 +291,7 @@ void EventsView::askAndExport()
     if (path.isEmpty()) return;
     const Status status = exportCsv(path);
     exported_->setText(status.ok() ? tr("Saved to %1").arg(QFileInfo{path}.fileName())
-                                   : engineText(status.error().message));
+                                   : errorText(status.error()));
 }
 
 }  // namespace foreshard::ui

@@ -4,7 +4,7 @@
 // range and a cursor; a press pins a second cursor, and a drag zooms all pages. The same numbers as
 // a table.
 #include "ui/bridge/engine_bridge.h"
-#include "ui/bridge/health.h"
+#include "ui/bridge/health/health.h"
 #include "ui/models/shard_metric.h"
 #include "ui/theme/theme.h"
 

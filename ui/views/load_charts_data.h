@@ -1,6 +1,6 @@
 #pragma once
 // From samples to what a chart draws: at most so many points, peaks kept. Pure.
-#include "engine/common/model/history_period.h"
+#include "engine/common/model/status/history_period.h"
 
 #include <algorithm>
 #include <cmath>

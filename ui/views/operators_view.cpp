@@ -1,10 +1,11 @@
 #include "ui/views/operators_view.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/load_charts_panel.h"
 #include "ui/views/result_chart_panel.h"
@@ -310,7 +311,7 @@ void OperatorsView::readFiles()
                   files_.busy = false;
                   files_.rest.setRemainingTime(kRestShare * took.elapsed());
                   files_.results = answer.ok() ? *answer : ResultRows{};
-                  files_.problem = answer.ok() ? QString() : engineText(answer.error().message);
+                  files_.problem = answer.ok() ? QString() : errorText(answer.error());
                   results_->setBars(files_.results.overTime);
                   refresh();
               });

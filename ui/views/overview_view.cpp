@@ -1,6 +1,6 @@
 #include "ui/views/overview_view.h"
 
-#include "ui/bridge/outages.h"
+#include "ui/bridge/health/outages.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/overview/alerts_panel.h"
 #include "ui/overview/diagnosis_banner.h"

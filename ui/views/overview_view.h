@@ -1,8 +1,8 @@
 #pragma once
 // The first page: the job as a graph, its throughput and lag, the forecast, alerts and recent
 // records. Qt thread only.
-#include "ui/bridge/alert_watch.h"
 #include "ui/bridge/engine_bridge.h"
+#include "ui/bridge/health/alert_watch.h"
 #include "ui/theme/theme.h"
 
 #include <QScrollArea>

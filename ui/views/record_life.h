@@ -1,7 +1,7 @@
 #pragma once
 // What has become of a record that was found, from its arrival to the sink, in words. Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <QString>
 

@@ -1,10 +1,11 @@
 #include "ui/views/results_view.h"
 
-#include "engine/common/model/job_traits.h"
+#include "engine/common/model/job/job_traits.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/work_aside.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/overview/waiting_notice.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/result_chart_panel.h"
 #include "ui/views/result_texts.h"
@@ -75,7 +76,7 @@ QString resultsSummary(const ResultQuestion& question, const ResultRows& answer)
 // The engine's messages name the options of `foreshard results`.
 QString resultsErrorText(const Error& error)
 {
-    return engineText(error.message)
+    return errorText(error)
         .replace(QStringLiteral("--where"), QStringLiteral("WHERE"))
         .remove(QStringLiteral("--open-windows: "));
 }
@@ -207,7 +208,7 @@ void ResultsView::exportAll(const QString& path)
               [this, path](const Result<std::size_t>& rows) {
                   refresh_.due = std::max(refresh_.due, QDeadlineTimer(kNoticeMs));
                   say(rows.ok() ? tr("Saved to %1 (rows: %2)").arg(path, formatCount(*rows))
-                                : engineText(rows.error().message));
+                                : errorText(rows.error()));
               });
 }
 

@@ -1,5 +1,6 @@
 #include "ui/views/save_page.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/model/spreadsheet_text.h"
 #include "ui/board/all_jobs_view.h"
 #include "ui/board/board_view.h"
@@ -55,8 +56,8 @@ Status write(const QString& path, const QByteArray& bytes)
     QSaveFile file(path);
     if (file.open(QIODevice::WriteOnly) && file.write(bytes) == bytes.size() && file.commit())
         return {};
-    return Error{Errc::kIo, "save " + path.toStdString() + ": " + file.errorString().toStdString()
-                                + ": choose another folder or free some space"};
+    return errorOf(ErrorReason::kSaveFailed,
+                   {path.toStdString(), file.errorString().toStdString()});
 }
 
 }  // namespace
@@ -92,8 +93,7 @@ Status savePage(QWidget& page, const QString& path)
     if (ends(".png")) return write(path, pngOf(page));
     if (ends(".svg")) return write(path, svgOf(page));
     if (!ends(".csv"))
-        return Error{Errc::kInvalid, "save " + path.toStdString()
-                                         + ": unknown file extension: use .png, .svg or .csv"};
+        return errorOf(ErrorReason::kUnknownExtension, {path.toStdString()});
     if (auto* heatmap = qobject_cast<HeatmapView*>(&page)) heatmap->fillTable();
     if (const auto* board = qobject_cast<BoardView*>(&page); board && !board->showsTable()) {
         // The hidden table follows no snapshots, so it takes the current one here.
@@ -108,8 +108,7 @@ Status savePage(QWidget& page, const QString& path)
         return write(path, csvOf(timeline->checkpointRows()));
     const QTableView* table = tableOf(page);
     if (table == nullptr)
-        return Error{Errc::kInvalid,
-                     "save " + path.toStdString() + ": this page has no table: use .png or .svg"};
+        return errorOf(ErrorReason::kNoTable, {path.toStdString()});
     return write(path, csvOf(*table->model()));
 }
 

@@ -1,6 +1,6 @@
 #include "ui/views/stages_panel.h"
 
-#include "engine/common/model/row_account.h"
+#include "engine/common/model/status/row_account.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/models/shard_metric.h"
 #include "ui/models/text_rows_model.h"

@@ -1,7 +1,7 @@
 #include "ui/views/streams_view.h"
 
-#include "engine/common/model/finding_codes.h"
-#include "ui/bridge/diagnosis_texts.h"
+#include "engine/common/model/status/finding_codes.h"
+#include "ui/bridge/health/diagnosis_texts.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/models/text_rows_model.h"
 #include "ui/theme/formatting.h"

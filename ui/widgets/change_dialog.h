@@ -1,6 +1,6 @@
 #pragma once
 // The gate's entry for changes that are not engine commands, such as deleting a job.
-#include "ui/bridge/change_gate.h"
+#include "ui/bridge/commands/change_gate.h"
 
 class QWidget;
 

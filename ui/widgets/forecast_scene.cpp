@@ -1,7 +1,7 @@
 #include "ui/widgets/forecast_scene.h"
 
 #include "ui/bridge/engine_bridge.h"
-#include "ui/bridge/outages.h"
+#include "ui/bridge/health/outages.h"
 #include "ui/theme/formatting.h"
 
 #include <algorithm>

@@ -1,8 +1,9 @@
 #include "ui/widgets/rehearsal_card.h"
 
-#include "ui/bridge/proposal_command.h"
+#include "ui/bridge/commands/proposal_command.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/bridge/work_aside.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
 
@@ -115,7 +116,7 @@ void RehearsalCard::rehearse(const CommandBody& command)
             if (stop.stop_requested()) return;
             progress_->hide();
             cancel_->hide();
-            if (!result.ok()) return showNote(engineText(result.error().message));
+            if (!result.ok()) return showNote(errorText(result.error()));
             show(*result);
         },
         showProgress);

@@ -1,6 +1,6 @@
 #pragma once
 // What all charts over time share: the labels of the axis, outages, and the "now" line.
-#include "ui/bridge/outages.h"
+#include "ui/bridge/health/outages.h"
 #include "ui/theme/theme.h"
 
 #include <QRectF>

@@ -1,11 +1,12 @@
 #include "ui/window/cluster_window.h"
 
 #include "engine/common/base/check.h"
-#include "ui/bridge/survivor.h"
+#include "ui/bridge/health/survivor.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/icons.h"
 #include "ui/tree/welcome_page.h"
 #include "ui/widgets/change_dialog.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QCloseEvent>
 #include <QMenu>
@@ -196,9 +197,11 @@ void ClusterWindow::showContent(QWidget& content)
     view->showView(view->currentView());  // gives its page the keys
 }
 
-void ClusterWindow::showError(const QString& text)
+void ClusterWindow::showError(const Error& error)
 {
-    if (MainWindow* view = current()) return view->messages().showError(text, text);
+    const QString text = errorText(error);
+    if (MainWindow* view = current())
+        return view->messages().showError(text, text + u'\n' + errorDetails(error));
     showContent(*welcome_);
     welcome_->showProblem(text);
 }

@@ -43,7 +43,7 @@ public:
     void showWorkbench(QWidget& workbench);
     // Null while the workbench or the welcome page is shown.
     MainWindow* current() const;
-    void showError(const QString& text);
+    void showError(const Error& error);
 
     // The window asks before it closes while `names` gives jobs that run in this program.
     void setEmbeddedJobs(std::function<QStringList()> names) { embeddedJobs_ = std::move(names); }

@@ -2,7 +2,7 @@
 
 #include "ui/bridge/engine_bridge.h"
 #include "ui/widgets/wheel_guard.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QPointer>
 

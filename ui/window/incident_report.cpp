@@ -1,6 +1,7 @@
 #include "ui/window/incident_report.h"
 
-#include "ui/bridge/happenings.h"
+#include "ui/bridge/health/happenings.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 
 #include <QAbstractTextDocumentLayout>
@@ -119,7 +120,7 @@ QString happenings(const SnapshotHistory& history, const KeptHistory& kept,
     std::size_t count = 0;
     std::vector<Happening> all = happeningsOf(history, newest, notes);
     for (const EventSnapshot& event : before(kept.events, history.events()))
-        all.push_back({event.wallMs, HappeningKind::kAlert, engineText(event.text), {}});
+        all.push_back({event.wallMs, HappeningKind::kAlert, eventText(event), {}});
     std::ranges::stable_sort(all, {}, &Happening::wallMs);
     for (const Happening& one : all) {
         if (!range.has(one.wallMs) || ++count > kRowsMax) continue;

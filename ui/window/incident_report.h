@@ -1,6 +1,6 @@
 #pragma once
 // What happened within a range of time, as Markdown for a ticket or a colleague. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/insight.h"
 #include "ui/bridge/notes.h"
 #include "ui/bridge/snapshot_history.h"

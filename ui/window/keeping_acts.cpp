@@ -1,16 +1,18 @@
 #include "ui/window/keeping_acts.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/bridge/work_aside.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/theme/tokens.h"
 #include "ui/views/results_view.h"
 #include "ui/views/save_page.h"
-#include "ui/window/desktop_notice.h"
+#include "ui/window/status/desktop_notice.h"
 #include "ui/window/incident_report.h"
 #include "ui/window/limits_dialog.h"
 #include "ui/window/report_dialog.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 #include "ui/window/time_strip.h"
 
 #include <QApplication>
@@ -105,8 +107,8 @@ void KeepingActs::tell(const Status& status, const QString& path)
 {
     if (status.ok())
         return parts_.messages.showNews(tr("Saved to %1").arg(QFileInfo(path).fileName()));
-    const QString message = engineText(status.error().message);
-    parts_.messages.showError(message, message);
+    const QString message = errorText(status.error());
+    parts_.messages.showError(message, message + u'\n' + errorDetails(status.error()));
 }
 
 void KeepingActs::savePageAs(const QString& path)
@@ -145,9 +147,8 @@ void KeepingActs::writeReport(const QString& path, WallRange range, const KeptHi
     const bool done =
         file.open(QIODevice::WriteOnly) && file.write(text) == text.size() && file.commit();
     tell(done ? Status{}
-              : Status(Error{Errc::kIo, "save " + path.toStdString() + ": "
-                                            + file.errorString().toStdString()
-                                            + ": choose another folder or free some space"}),
+              : Status(errorOf(ErrorReason::kSaveFailed,
+                               {path.toStdString(), file.errorString().toStdString()})),
          path);
 }
 

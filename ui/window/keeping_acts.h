@@ -2,7 +2,7 @@
 // What somebody keeps of what the window shows: notes on the line of time, pictures and tables of
 // pages, reports of what happened; and from where on he wants to be alerted. Qt thread only; all
 // that it is given outlives it.
-#include "ui/bridge/alert_watch.h"
+#include "ui/bridge/health/alert_watch.h"
 #include "ui/bridge/engine_bridge.h"
 #include "ui/bridge/notes.h"
 

@@ -2,7 +2,7 @@
 
 #include "ui/bridge/console_settings.h"
 #include "ui/inspector/inspector_dock.h"
-#include "ui/window/drawer.h"
+#include "ui/window/status/drawer.h"
 
 #include <QInputDialog>
 #include <QMainWindow>

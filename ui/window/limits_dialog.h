@@ -1,6 +1,6 @@
 #pragma once
 // From where on something is an alert.
-#include "ui/bridge/health.h"
+#include "ui/bridge/health/health.h"
 
 #include <QDialog>
 

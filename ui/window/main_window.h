@@ -2,9 +2,9 @@
 // The console's window: tool bar, navigation, the views, inspector, messages, menus. It joins parts
 // and holds no figures of its own. In read-only mode actions that change something do not exist.
 // Bridge and theme outlive it. Qt thread only.
-#include "ui/bridge/alert_watch.h"
+#include "ui/bridge/health/alert_watch.h"
 #include "ui/bridge/engine_bridge.h"
-#include "ui/bridge/health.h"
+#include "ui/bridge/health/health.h"
 #include "ui/bridge/saved_clusters.h"
 #include "ui/theme/theme.h"
 #include "ui/views/pages.h"

@@ -1,7 +1,7 @@
 #include "ui/window/page_links.h"
 
 #include "ui/board/board_view.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/forecast/forecast_view.h"
 #include "ui/inspector/inspector_dock.h"
 #include "ui/inspector/inspector_panel.h"

@@ -1,6 +1,6 @@
 #pragma once
 // What the palette finds beside commands: shards, nodes, moments and keys. Pure.
-#include "ui/bridge/health.h"
+#include "ui/bridge/health/health.h"
 
 #include <QString>
 

@@ -1,7 +1,7 @@
 #include "ui/window/sample_guide.h"
 
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/bridge/console_hooks.h"
-#include "ui/bridge/shard_commands.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/forecast/card_list.h"
 #include "ui/theme/unit_wrap.h"

@@ -1,6 +1,6 @@
 #pragma once
 // What the sample's guide says at each step. Every figure is the engine's. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/sample_story.h"
 
 namespace foreshard::ui {

@@ -3,7 +3,7 @@
 // right of "now" the forecast and planned actions. A press or the arrow keys show a past or future
 // moment in all pages.
 #include "ui/bridge/engine_bridge.h"
-#include "ui/bridge/happenings.h"
+#include "ui/bridge/health/happenings.h"
 #include "ui/theme/theme.h"
 #include "ui/widgets/time_scale.h"
 

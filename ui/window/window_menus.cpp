@@ -2,9 +2,9 @@
 
 #include "engine/common/model/scaling/recovery_target.h"
 #include "ui/board/board_view.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/bridge/partition_texts.h"
-#include "ui/bridge/shard_commands.h"
 #include "ui/forecast/forecast_view.h"
 #include "ui/inspector/inspector_dock.h"
 #include "ui/inspector/inspector_panel.h"
@@ -12,13 +12,13 @@
 #include "ui/theme/icons.h"
 #include "ui/theme/translation.h"
 #include "ui/widgets/handbook.h"
-#include "ui/window/drawer.h"
 #include "ui/window/keeping_acts.h"
 #include "ui/window/layouts.h"
 #include "ui/window/main_window.h"
 #include "ui/window/page_links.h"
 #include "ui/window/page_stack.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/drawer.h"
+#include "ui/window/status/status_message_bar.h"
 #include "ui/window/time_strip.h"
 
 #include <QAction>

@@ -1,6 +1,6 @@
 #pragma once
 // Runs the workbench's statements on the catalog of a cluster.
-#include "ui/bridge/change_gate.h"
+#include "ui/bridge/commands/change_gate.h"
 #include "ui/workbench/sql_service.h"
 
 namespace foreshard::ui {

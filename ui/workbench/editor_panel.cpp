@@ -2,6 +2,7 @@
 
 #include "ui/start/form_parts.h"
 #include "ui/start/job_texts.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/change_dialog.h"
 #include "ui/workbench/cluster_statements.h"
@@ -399,7 +400,7 @@ void EditorPanel::declare(WantedTable request)
         [this, key, stop, role = request.role](const Result<DeclaredTable>& table) {
             if (stop.stop_requested()) return;
             declaring_.erase(key);
-            if (!table.ok()) return showNote(*news_, engineText(table.error().message, 600), true);
+            if (!table.ok()) return showNote(*news_, errorText(table.error(), 600), true);
             addStatements(QString::fromStdString(table->statement), true);
             showNote(*news_, declarationText(*table, role, QDateTime::currentMSecsSinceEpoch()));
         });
@@ -414,7 +415,7 @@ void EditorPanel::openForm()
         [this, stop = loaded_.get_token()](const Result<QueryForm::Scope>& scope) {
             build_->setEnabled(true);
             if (stop.stop_requested()) return;
-            if (!scope.ok()) return showNote(*news_, engineText(scope.error().message, 600), true);
+            if (!scope.ok()) return showNote(*news_, errorText(scope.error(), 600), true);
             auto* form = new QueryForm(parts_.theme, *scope, this);
             connect(form, &QueryForm::written, this, [this](const QString& statements) {
                 const bool hadNote = !news_->isHidden();

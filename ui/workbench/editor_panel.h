@@ -1,7 +1,7 @@
 #pragma once
 // The tabs in which a job and ad hoc queries are written. The panel checks the job as it is typed,
 // and decides which query the output panel runs.
-#include "ui/bridge/change_gate.h"
+#include "ui/bridge/commands/change_gate.h"
 #include "ui/theme/theme.h"
 #include "ui/workbench/sql_service.h"
 

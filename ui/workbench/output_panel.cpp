@@ -2,6 +2,7 @@
 
 #include "ui/models/text_rows_model.h"
 #include "ui/start/form_parts.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/result_chart_panel.h"
 #include "ui/views/result_texts.h"
@@ -153,7 +154,7 @@ void OutputPanel::advance()
             if (asked.owner_before(query_) || query_.owner_before(asked)) return;
             if (!rows.ok()) {
                 stop({}, false);
-                return showNote(*summary_, engineText(rows.error().message, 600), true);
+                return showNote(*summary_, errorText(rows.error(), 600), true);
             }
             take(*rows);
             const qint64 ms = pauseAfter(*rows, took.elapsed());

@@ -1,6 +1,7 @@
 #include "ui/workbench/query_form.h"
 
 #include "ui/start/form_parts.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/workbench/slow_work.h"
 #include "ui/workbench/sql_editor.h"
@@ -213,7 +214,7 @@ void QueryForm::followChange()
     sink_.target->setPlaceholderText(name);
     const Result<QString> text = statements();
     if (text.ok()) text_->setPlainText(*text);
-    showNote(*note_, text.ok() ? QString() : engineText(text.error().message), true);
+    showNote(*note_, text.ok() ? QString() : errorText(text.error()), true);
 }
 
 QueryRecipe QueryForm::recipe() const

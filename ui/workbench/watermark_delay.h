@@ -1,6 +1,6 @@
 #pragma once
 // Chooses and writes the delay of a watermark. Pure.
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 
 #include <algorithm>
 #include <cctype>

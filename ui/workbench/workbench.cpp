@@ -1,6 +1,7 @@
 #include "ui/workbench/workbench.h"
 
 #include "ui/start/job_texts.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
 #include "ui/widgets/change_dialog.h"
 #include "ui/widgets/handbook.h"
@@ -552,28 +553,28 @@ void Workbench::deploy(const SavedCluster& target)
     showButtons();
     showNote(*header_.verdict, tr("Deploying to %1\u2026").arg(titleOf(target)));
     const auto edited = opened_.versions.find(target.where);
-    host_.deploy(
-        target, draft(), edited == opened_.versions.end() ? 0 : edited->second, this,
-        [this, target, typed = typedDraft(), adHoc = editor_->scratch().sql(),
-         loads = loads_](const Result<bool>& done) {
-            if (loads != loads_) return;
-            submitting_ = false;
-            followChange();
-            if (!done.ok()) {
-                const TextPosition at = done.error().position;
-                if (at.line == 0)
-                    return showNote(*header_.verdict, engineText(done.error().message, 600), true);
-                return editor_->showProblem(
-                    {done.error().withoutPosition().message, at.line, at.column}, &editor_->job());
-            }
-            if (!*done) return;
-            opened_.stored = typed;
-            if (host_.version) opened_.versions[target.where] = host_.version(target);
-            listing_.start(0);
-            // On another page, the keys of someone who is still typing would be commands.
-            if (isVisible() && typedDraft() == typed && editor_->scratch().sql() == adHoc)
-                Q_EMIT deployed(target);
-        });
+    host_.deploy(target, draft(), edited == opened_.versions.end() ? 0 : edited->second, this,
+                 [this, target, typed = typedDraft(), adHoc = editor_->scratch().sql(),
+                  loads = loads_](const Result<bool>& done) {
+                     if (loads != loads_) return;
+                     submitting_ = false;
+                     followChange();
+                     if (!done.ok()) {
+                         const TextPosition at = done.error().position;
+                         if (at.line == 0)
+                             return showNote(*header_.verdict, errorText(done.error(), 600), true);
+                         return editor_->showProblem(
+                             {done.error().withoutPosition().message, at.line, at.column},
+                             &editor_->job());
+                     }
+                     if (!*done) return;
+                     opened_.stored = typed;
+                     if (host_.version) opened_.versions[target.where] = host_.version(target);
+                     listing_.start(0);
+                     // On another page, the keys of someone who is still typing would be commands.
+                     if (isVisible() && typedDraft() == typed && editor_->scratch().sql() == adHoc)
+                         Q_EMIT deployed(target);
+                 });
 }
 
 }  // namespace foreshard::ui

@@ -1,6 +1,6 @@
 #pragma once
 // What the workbench needs from the window around it. Qt thread only; each function may be empty.
-#include "ui/bridge/change_gate.h"
+#include "ui/bridge/commands/change_gate.h"
 #include "ui/start/job_service.h"
 #include "ui/workbench/sql_service.h"
 

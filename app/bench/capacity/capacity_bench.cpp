@@ -1,7 +1,7 @@
 #include "app/bench/capacity/capacity_bench.h"
 
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/forecast/capacity/study/rule_replay.h"
 #include "engine/forecast/predict/capacity/capacity_training.h"

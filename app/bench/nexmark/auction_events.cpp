@@ -1,8 +1,8 @@
 #include "app/bench/nexmark/auction_events.h"
 
 #include "engine/common/base/split_mix.h"
-#include "engine/common/env/real/whole_file.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/env/real/files/whole_file.h"
+#include "engine/common/model/job/event_time.h"
 
 #include <array>
 #include <cmath>

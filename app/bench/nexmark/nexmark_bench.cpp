@@ -4,7 +4,7 @@
 #include "app/bench/nexmark/auction_events.h"
 #include "app/bench/report.h"
 #include "app/bench/scratch_folder.h"
-#include "engine/common/env/real/whole_file.h"
+#include "engine/common/env/real/files/whole_file.h"
 
 #include <algorithm>
 #include <filesystem>

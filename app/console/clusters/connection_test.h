@@ -1,7 +1,7 @@
 #pragma once
 // Asks an engine for its status once, or explains why it does not respond. Blocks; not for the Qt
 // thread.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/saved_clusters.h"
 
 namespace foreshard {

@@ -2,8 +2,8 @@
 
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/common/base/crc32c.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/server/host/wire_keys.h"
 #include "engine/server/machine/token.h"
 

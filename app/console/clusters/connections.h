@@ -1,7 +1,7 @@
 #pragma once
 // Finds all the endpoints of a saved entry, so that the console survives the loss of a machine, and
 // stores invitations. Reads only small local files. Any thread.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "engine/server/local_cluster/local_folder.h"
 #include "ui/bridge/saved_clusters.h"
 

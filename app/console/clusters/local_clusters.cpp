@@ -2,7 +2,7 @@
 
 #include "app/console/clusters/connections.h"
 #include "app/console/clusters/local_machines.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/server/provision/child_process.h"
 

@@ -1,8 +1,9 @@
 #include "app/console/clusters/local_machines.h"
 
-#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/base/error_catalog.h"
+#include "engine/common/env/real/files/lock_probe.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/env/real/posix_io.h"
-#include "engine/common/env/real/private_file.h"
 #include "engine/server/host/kept_log.h"
 #include "engine/server/provision/child_process.h"
 
@@ -24,7 +25,7 @@ Result<std::uint32_t> indexOfMachine(const LocalFolder& folder, const std::strin
 {
     for (std::uint32_t index = 0; index < LocalLayout::kMostMachines; ++index)
         if (LocalFolder::machineName(index) == name && folder.hasJoined(index)) return index;
-    return Error{Errc::kNotFound, "there is no such machine: check the name"};
+    return errorOf(ErrorReason::kNoSuchMachine);
 }
 
 // The workers exit when their machine's end of the channel closes.

@@ -1,7 +1,7 @@
 #pragma once
 // Tests connections every few seconds in the background, for the entries of the tree that receive
 // no snapshots. Qt thread only.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/saved_clusters.h"
 
 #include <QDeadlineTimer>

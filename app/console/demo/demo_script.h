@@ -3,7 +3,7 @@
 // clock while there is no recent forecast, and kills a node during the peak. Scaling is left to the
 // engine. Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/demo_story.h"
 
 namespace foreshard {

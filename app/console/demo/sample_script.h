@@ -3,7 +3,7 @@
 // the measured cost of an order, so that any computer is slightly overloaded. It moves no shard
 // and causes no failure: the user does. Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "ui/bridge/sample_story.h"
 
 namespace foreshard {

@@ -4,10 +4,10 @@
 #include "app/console/jobs/job_log.h"
 #include "app/console/jobs/job_secrets.h"
 #include "app/console/jobs/job_text.h"
-#include "engine/common/base/error_reason.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/env/real/private_file.h"
-#include "engine/common/model/job.h"
+#include "engine/common/base/error_catalog.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/env/real/files/private_file.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/job/directory/sink_change.h"
@@ -34,8 +34,8 @@ Error dryRunError(const QJsonObject& answer, const QString& file)
 {
     const QString message = answer[u"message"].toString();
     const QString shown = message.startsWith(file) ? answer[u"detail"].toString() : message;
-    const auto reason = named<ErrorReason>(answer[u"reason"].toString().toStdString());
-    return {Errc::kInvalid, shown.toStdString(), reason.value_or(ErrorReason::kUnspecified)};
+    const auto reason = errorReasonNamed(answer[u"reason"].toString().toStdString());
+    return {Errc::kInvalid, shown.toStdString(), reason};
 }
 
 Result<ui::JobPlan> dryRun(const QString& program, const QString& file, bool reprocess)

@@ -1,9 +1,9 @@
 #include "app/console/jobs/job_directory.h"
 
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/model/job.h"
-#include "engine/common/model/job_rules.h"
-#include "engine/common/model/job_traits.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/job/job_rules.h"
+#include "engine/common/model/job/job_traits.h"
 #include "engine/job/archive/proof_range.h"
 #include "engine/job/directory/sink_binding.h"
 #include "engine/job/directory/sink_name.h"

@@ -4,8 +4,8 @@
 #include "app/console/jobs/job_directory.h"
 #include "app/console/jobs/job_log.h"
 #include "app/console/jobs/job_store.h"
-#include "engine/common/env/real/lock_probe.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/lock_probe.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/job/directory/job_switch.h"
 
 #include <QDateTime>

@@ -1,8 +1,8 @@
 #include "app/console/jobs/job_secrets.h"
 
 #include "app/console/jobs/job_text.h"
-#include "engine/common/env/real/private_file.h"
-#include "engine/common/model/job.h"
+#include "engine/common/env/real/files/private_file.h"
+#include "engine/common/model/job/job.h"
 #include "engine/common/model/password_text.h"
 #include "engine/connectors/drivers/secrets.h"
 #include "engine/query/pipeline/table/stored_plan.h"

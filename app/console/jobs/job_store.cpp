@@ -4,7 +4,7 @@
 #include "app/console/jobs/job_secrets.h"
 #include "app/console/jobs/job_text.h"
 #include "app/console/jobs/job_versions.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/private_file.h"
 
 #include <QCryptographicHash>
 #include <QDir>

@@ -1,8 +1,8 @@
 #include "app/console/jobs/job_text.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/broker/broker_address.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/server/config/config_line.h"
 
 #include <QRegularExpression>

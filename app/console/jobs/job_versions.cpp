@@ -2,7 +2,7 @@
 
 #include "app/console/jobs/job_store.h"
 #include "app/console/jobs/job_text.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/server/host/pipeline_options.h"
 

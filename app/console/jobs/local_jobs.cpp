@@ -6,7 +6,7 @@
 #include "app/console/jobs/job_text.h"
 #include "app/console/jobs/job_versions.h"
 #include "engine/common/env/zmq/endpoint_probe.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/drivers/sources.h"
 
 #include <QDeadlineTimer>

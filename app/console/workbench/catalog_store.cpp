@@ -1,11 +1,11 @@
 #include "app/console/workbench/catalog_store.h"
 
 #include "app/console/workbench/server_names.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/connectors/drivers/catalogs.h"
 #include "engine/connectors/drivers/secrets.h"
 #include "engine/connectors/drivers/sources.h"
-#include "engine/connectors/source/file_names.h"
+#include "engine/connectors/source/files/file_names.h"
 
 #include <QCryptographicHash>
 #include <QDirIterator>

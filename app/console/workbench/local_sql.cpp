@@ -8,7 +8,7 @@
 #include "app/console/workbench/table_declaration.h"
 #include "app/console/workbench/table_query.h"
 #include "app/console/workbench/view_query.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/server/sql/column_inference.h"

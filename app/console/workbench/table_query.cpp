@@ -2,9 +2,9 @@
 
 #include "app/console/workbench/query_output.h"
 #include "app/console/workbench/table_reader.h"
-#include "engine/common/env/real/posix_file_tree.h"
+#include "engine/common/env/real/files/posix_file_tree.h"
 #include "engine/common/model/connectors/registry.h"
-#include "engine/connectors/source/file_names.h"
+#include "engine/connectors/source/files/file_names.h"
 #include "engine/query/lookup/lookup_tables.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/stage/local_run.h"

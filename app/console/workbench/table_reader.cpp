@@ -1,6 +1,6 @@
 #include "app/console/workbench/table_reader.h"
 
-#include "engine/common/env/real/posix_file_tree.h"
+#include "engine/common/env/real/files/posix_file_tree.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/job/directory/format_detection.h"
 

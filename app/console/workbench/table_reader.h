@@ -1,7 +1,7 @@
 #pragma once
 // TableReader reads the source tables of a SQL job from their beginning, with the engine's own
 // sources. It commits no position and leaves nothing on a server. One thread at a time.
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/connectors/source/source_doors.h"
 #include "engine/connectors/source/time_check.h"
 #include "engine/query/pipeline/steps/source_rows.h"

@@ -2,9 +2,9 @@
 
 #include "app/console/workbench/catalog_store.h"
 #include "app/links/stream_preview.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/drivers/sources.h"
-#include "engine/connectors/source/file_names.h"
+#include "engine/connectors/source/files/file_names.h"
 #include "engine/query/pipeline/table/table_options.h"
 #include "engine/server/sql/column_inference.h"
 

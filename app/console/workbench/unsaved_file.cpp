@@ -1,6 +1,6 @@
 #include "app/console/workbench/unsaved_file.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 
 #include <QDir>
 #include <QJsonDocument>

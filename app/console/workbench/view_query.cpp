@@ -28,7 +28,7 @@ Result<Bytes> askForRows(const ui::AskEngine& job, const ResultsCommand& questio
     Command command;
     command.body = question;
     FS_TRY(CommandReply reply, job(command, 20s));
-    if (!reply.ok) return Error{reply.code, reply.message};
+    if (!reply.ok) return reply.error();
     return std::move(reply.results);
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 // The blobs and messages of a cluster's history (FORMAT.md). Pure.
-#include "engine/common/model/history.h"
+#include "engine/common/model/status/history.h"
 #include "engine/storage/history/history_copy.h"
 
 #include <array>

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/jobs/catalog_keeper.h"
 #include "engine/cluster/membership/roster_core.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/model/peer_key.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/control/view/command_reply.h"
@@ -339,8 +340,7 @@ Result<bool> JobSet::divert(const std::string& client, const Command& command)
                 job->coordinator()->repeat(command);
         return false;
     }
-    if (leader_ == nullptr || !leader_->hasCatalog())
-        return Error{Errc::kBusy, "the leader is still starting: try again in a moment"};
+    if (leader_ == nullptr || !leader_->hasCatalog()) return errorOf(ErrorReason::kLeaderStarting);
     if (command.job == kReprocessingJob && std::holds_alternative<ManageJobCommand>(body)) {
         FS_TRY_STATUS(leader_->manageReprocessing(client, command));
         return true;

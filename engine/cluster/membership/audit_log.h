@@ -2,7 +2,7 @@
 // AuditLog keeps the newest commands and membership changes of a cluster in blobs of the control
 // log (FORMAT.md), so that every control machine has all of them. Lives on the strand of the log.
 #include "engine/common/model/command.h"
-#include "engine/common/model/history.h"
+#include "engine/common/model/status/history.h"
 #include "engine/storage/control_log/control_log.h"
 
 #include <vector>

@@ -3,7 +3,7 @@
 // network, the way back to each, and when it was heard. Pure.
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/membership/slowdown.h"
-#include "engine/common/model/machine_snapshot.h"
+#include "engine/common/model/status/machine_snapshot.h"
 
 #include <map>
 #include <string>

@@ -5,7 +5,7 @@
 #include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/membership/generation_change.h"
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/common/model/machine_silence.h"
+#include "engine/common/model/status/machine_silence.h"
 #include "engine/common/wire/cluster_codec.h"
 
 #include <algorithm>

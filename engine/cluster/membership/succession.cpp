@@ -1,7 +1,7 @@
 #include "engine/cluster/membership/succession.h"
 
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/common/model/machine_silence.h"
+#include "engine/common/model/status/machine_silence.h"
 
 namespace foreshard {
 

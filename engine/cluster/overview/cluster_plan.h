@@ -2,7 +2,7 @@
 // A cluster plan is a change that spans partitions or moves them. Its phases run one after another,
 // and it is cancelled and undone as a whole. Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <map>
 

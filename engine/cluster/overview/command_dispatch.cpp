@@ -1,6 +1,7 @@
 #include "engine/cluster/overview/command_dispatch.h"
 
 #include "engine/cluster/partition/coordinator/partition_placement.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/model/scaling/release_command.h"
 #include "engine/control/view/command_reply.h"
 
@@ -63,8 +64,7 @@ Status CommandDispatch::dispatch(const std::string& client, const Command& comma
 {
     const LogIndex version = port_.view.table().version;
     if (command.expectVersion != 0 && command.expectVersion != version)
-        return Error{Errc::kStale,
-                     "the partition table has changed: review the change and try again"};
+        return errorOf(ErrorReason::kPartitionTableChanged);
     if (previewsPlacement(command)) {
         FS_TRY(const std::string text, port_.execute(command));
         CommandReply reply = accepted({}, command, "dry run: " + text);

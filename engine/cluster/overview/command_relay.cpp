@@ -1,5 +1,6 @@
 #include "engine/cluster/overview/command_relay.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/control/view/command_reply.h"
 
 #include <algorithm>
@@ -47,8 +48,7 @@ Status CommandRelay::begin(const std::string& client, const Command& command,
 Status CommandRelay::ask(const std::string& client, const Command& command,
                          const CommandRoutes& routes, Done done)
 {
-    if (requests_.size() >= kRequestsMax)
-        return Error{Errc::kBusy, "too many commands are waiting: try again in a moment"};
+    if (requests_.size() >= kRequestsMax) return errorOf(ErrorReason::kTooManyCommands);
     return send({client, command, port_.view.now() + kWorkerRepliesWithin, std::move(done)},
                 routes);
 }

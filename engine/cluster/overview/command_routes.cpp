@@ -2,8 +2,9 @@
 
 #include "engine/cluster/overview/partition_details.h"
 #include "engine/cluster/partition/coordinator/cluster_numbers.h"
-#include "engine/common/model/hottest_key.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/model/scaling/release_command.h"
+#include "engine/common/model/status/hottest_key.h"
 
 #include <algorithm>
 
@@ -43,7 +44,7 @@ public:
             CommandBody& body = routes.try_emplace(partition, PlanCommand{}).first->second;
             std::get<PlanCommand>(body).steps.push_back(std::move(step));
         }
-        if (routes.empty()) return Error{Errc::kInvalid, "the plan has no steps: add at least one"};
+        if (routes.empty()) return errorOf(ErrorReason::kEmptyPlan);
         return routes;
     }
     // PlanDriver takes those that move partitions.
@@ -166,7 +167,7 @@ private:
     {
         if (node == kAnyNode || std::ranges::count(status_.nodes, node, &NodeSnapshot::id) > 0)
             return {};
-        return Error{Errc::kNotFound, nameOf(node) + ": no such node: see `nodes`"};
+        return errorOf(ErrorReason::kNoSuchNode, {node.value});
     }
 
     // Leaves the shard's number in its partition.
@@ -174,7 +175,7 @@ private:
     {
         const std::uint32_t partition = shard.value / kNumbersPerPartition;
         if (partition >= status_.partitions.size())
-            return Error{Errc::kNotFound, nameOf(shard) + ": no such shard: see `shards`"};
+            return errorOf(ErrorReason::kNoSuchShard, {shard.value});
         shard.value %= kNumbersPerPartition;
         return partition;
     }
@@ -182,9 +183,7 @@ private:
     static Status takePartner(ShardId shard, ShardId& ends)
     {
         if (shard.value / kNumbersPerPartition != ends.value / kNumbersPerPartition)
-            return Error{Errc::kInvalid, "merge " + nameOf(ends) + " into " + nameOf(shard)
-                                             + ": they belong to different partitions: choose two "
-                                               "shards of one partition"};
+            return errorOf(ErrorReason::kMergeAcrossPartitions, {ends.value, shard.value});
         ends.value %= kNumbersPerPartition;
         return {};
     }
@@ -300,7 +299,7 @@ Result<CommandRoutes> routeCommand(const CommandBody& body, const ClusterSnapsho
     return std::visit(
         [&]<class Body>([[maybe_unused]] const Body& one) -> Routes {
             if constexpr (HasRoute<Body>) return router(one);
-            return Error{Errc::kInvalid, "this command applies to one partition: add --partition"};
+            return errorOf(ErrorReason::kNeedsPartition);
         },
         body);
 }
@@ -311,19 +310,24 @@ CommandReply combineReplies(PartitionReplies replies)
     for (auto& entry : replies) {
         const std::uint32_t partition = entry.first;
         CommandReply& reply = entry.second;
-        if (!reply.ok && std::exchange(total.ok, false)) total.code = reply.code;
-        reply.message = textInCluster(partition, reply.message);
+        if (reply.ok)
+            reply.message = textInCluster(partition, reply.message);
+        else
+            reply.refuse(errorInCluster(partition, reply.error()));
+        if (!reply.ok && total.ok) total.refuse(reply.error());
         renumberSteps(partition, reply.steps);
         total.steps.insert(total.steps.end(), reply.steps.begin(), reply.steps.end());
         addForecast(total.forecast, reply.forecast);
         for (const LocateHit& hit : reply.hits)
             total.hits.emplace_back(hit).shard = shardInCluster(partition, hit.shard);
-        total.segmentsAsked += reply.segmentsAsked;
-        total.segmentsMaybe += reply.segmentsMaybe;
+        total.segments.asked += reply.segments.asked;
+        total.segments.maybe += reply.segments.maybe;
         total.results += reply.results;
         total.trails += reply.trails;
     }
-    total.message = combinedMessage(replies, !total.ok);
+    std::string message = combinedMessage(replies, !total.ok);
+    if (message != total.message) total.refusal.adviceBytes = 0;
+    total.message = std::move(message);
     return total;
 }
 

@@ -2,7 +2,7 @@
 // Divides a command that has the cluster's numbers among the partitions, and combines their
 // replies. Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <map>
 

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/membership/succession.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/wire/varint.h"
 #include "engine/control/view/command_reply.h"
 
@@ -25,8 +26,7 @@ Status checkSurvivors(const CoordinatorView& view, const Roster& roster, const s
             && host.machine.is(MachineRole::kControl))
             ++voters;
     if (!roster.etcd.empty() || voters > countOf(roster, MachineRole::kControl) / 2) return {};
-    return Error{Errc::kBusy,
-                 "without " + victim + " there would be no quorum: start or add control machines"};
+    return errorOf(ErrorReason::kQuorumAtRisk, {victim});
 }
 
 }  // namespace
@@ -55,8 +55,7 @@ Result<std::string> DrillDriver::victimOf(const DrillCommand& drill,
                                           const ClusterSnapshot& status) const
 {
     const CoordinatorView& view = port_.view;
-    if (!journal_.open.machine.empty())
-        return Error{Errc::kBusy, "another drill is in progress: wait until it finishes"};
+    if (!journal_.open.machine.empty()) return errorOf(ErrorReason::kDrillInProgress);
     const bool ofLeader = drill.kind == DrillKind::kKillLeader;
     if (drill.worker && !ofLeader) {
         FS_TRY_STATUS(port_.clients.checkWorker(drill.node.value));
@@ -64,10 +63,8 @@ Result<std::string> DrillDriver::victimOf(const DrillCommand& drill,
     }
     std::string machine = ofLeader ? view.leader() : machineOfNode(status, drill.node);
     const CoordinatorView::Host* const host = view.host(machine);
-    if (host == nullptr)
-        return Error{Errc::kNotFound, nameOf(drill.node) + ": no such node: see `nodes`"};
-    if (host->state != NodeState::kUp)
-        return Error{Errc::kBusy, "machine " + machine + " is down: wait until it recovers"};
+    if (host == nullptr) return errorOf(ErrorReason::kNoSuchNode, {drill.node.value});
+    if (host->state != NodeState::kUp) return errorOf(ErrorReason::kMachineDown, {machine});
     const Roster& roster = port_.keeper.roster();
     FS_TRY_STATUS(machine == view.leader() ? checkSuccession(roster, status.machines, std::nullopt)
                                            : checkSurvivors(view, roster, machine));

@@ -1,7 +1,7 @@
 #pragma once
 // EventLog keeps the newest events of a cluster in a ring of blobs of the control log (FORMAT.md),
 // so that every control machine has them. Pure.
-#include "engine/common/model/history.h"
+#include "engine/common/model/status/history.h"
 #include "engine/storage/control_log/control_state.h"
 
 #include <map>

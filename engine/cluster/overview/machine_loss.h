@@ -1,6 +1,6 @@
 #pragma once
 // Estimates how long the loss of a whole machine would pause its partitions and shards. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 namespace foreshard {
 

@@ -4,6 +4,7 @@
 #include "engine/cluster/overview/event_log.h"
 #include "engine/cluster/overview/machine_loss.h"
 #include "engine/cluster/overview/partition_details.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/base/slow_pace.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/wire/codec.h"
@@ -51,7 +52,7 @@ public:
         if (asksStatus && std::ranges::any_of(held_, isRepeated)) return true;
         if (held_.size() >= kHeldCommandsMax) {
             if (asksStatus) return false;
-            return Error{Errc::kBusy, "too many commands are waiting: try again in a moment"};
+            return errorOf(ErrorReason::kTooManyCommands);
         }
         held_.push_back({client, command, now()});
         release();

@@ -2,7 +2,7 @@
 // The details of a partition are the lists that its summary omits: shards, checkpoints, moves,
 // plans, proposals, drills and savepoints. They travel as a snapshot, and only while a client wants
 // them. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 namespace foreshard {
 

@@ -1,6 +1,7 @@
 #include "engine/cluster/overview/plan_driver.h"
 
 #include "engine/cluster/partition/coordinator/cluster_numbers.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/scaling/release_command.h"
 #include "engine/control/plans/plan_core.h"
@@ -69,7 +70,7 @@ void addPlanRoute(CommandRoutes& routes, LogIndex plan)
 Result<Command> moveCommand(const ClusterSnapshot& status, std::uint32_t partition, NodeId to)
 {
     std::string machine = machineOfNode(status, to);
-    if (machine.empty()) return Error{Errc::kNotFound, nameOf(to) + ": no such node: see `nodes`"};
+    if (machine.empty()) return errorOf(ErrorReason::kNoSuchNode, {to.value});
     return Command{.body = MovePartitionCommand{partition, std::move(machine)}};
 }
 
@@ -255,8 +256,7 @@ Status PlanDriver::undo(const Request& request, const ClusterPlan& plan,
 
 Status PlanDriver::cancel(const Request& request, ClusterPlan& plan, const ClusterSnapshot& status)
 {
-    if (!plan.isOpen())
-        return Error{Errc::kNotFound, "cancel: no such plan is in progress: see `plans`"};
+    if (!plan.isOpen()) return errorOf(ErrorReason::kNoOpenPlan);
     const std::string text = "cancelled by " + request.command.actor;
     if (request.command.dryRun) {
         reply(request, accepted({}, request.command, "dry run: " + text));
@@ -374,7 +374,7 @@ void PlanDriver::sent(LogIndex number, std::size_t phase, const PartitionReplies
     const bool mayPass = (total.code == Errc::kBusy || total.code == Errc::kUnavailable)
                          && port_.view.now() - progress.since < kPhasePatience;
     if (total.ok || mayPass) return store_.write();
-    stop(*plan, {total.code, total.message});
+    stop(*plan, total.error());
 }
 
 void PlanDriver::complete(ClusterSnapshot& status)

@@ -1,7 +1,7 @@
 #include "engine/cluster/replica/replica_format.h"
 
 #include "engine/storage/box/box_segments.h"
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/little_endian.h"

@@ -2,7 +2,7 @@
 // What lies in JetStream of the buffer boxes, as values and as bytes (FORMAT.md). Pure.
 #include "engine/common/base/result.h"
 #include "engine/dataflow/edge/box_replica.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <array>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include "engine/cluster/replica/replica_streams.h"
 
-#include "engine/connectors/broker/jetstream_api.h"
+#include "engine/connectors/broker/nats/jetstream_api.h"
 #include "engine/connectors/broker/stream_settings.h"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 // few seconds at most. They connect when there is no connection, and drop it when they fail:
 // kUnavailable is worth another try, kInvalid is the login or a setting. A stream that is not there
 // reads as an empty one. One thread at a time.
-#include "engine/connectors/broker/nats_client.h"
+#include "engine/connectors/broker/nats/nats_client.h"
 #include "engine/cluster/replica/replica_format.h"
 #include "engine/connectors/broker/broker_address.h"
 

@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace foreshard {
 
@@ -44,6 +45,8 @@ struct [[nodiscard]] Error {
     std::uint32_t adviceBytes = 0;
     std::uint32_t bytesAfterPosition = 0;
     TextPosition position = {};
+    // What errorOf() has put into the message; error_catalog.h has their names.
+    std::vector<std::string> values = {};
 
     // Puts the wider task in front: Error{kIo,"x"}.during("restore shard 7") reads "restore shard
     // 7: x".

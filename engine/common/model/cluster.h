@@ -4,13 +4,13 @@
 // rules are in engine/cluster/membership.
 #include "engine/common/base/names.h"
 #include "engine/common/base/result.h"
-#include "engine/common/model/dead_letter.h"
-#include "engine/common/model/machine_snapshot.h"
-#include "engine/common/model/operator_spec.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/dead_letter.h"
+#include "engine/common/model/status/machine_snapshot.h"
+#include "engine/common/model/job/operator_spec.h"
+#include "engine/common/model/rows/output.h"
 #include "engine/common/model/protocol.h"
 #include "engine/common/model/raft.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <cstdint>
 #include <optional>

@@ -7,10 +7,11 @@
 #include "engine/common/base/result.h"
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/balance_mode.h"
-#include "engine/common/model/diagnosis.h"
+#include "engine/common/model/status/diagnosis.h"
 #include "engine/common/model/drill.h"
 #include "engine/common/model/plan_forecast.h"
 #include "engine/common/model/protocol.h"
+#include "engine/common/model/reply_parts.h"
 #include "engine/common/model/savepoint.h"
 #include "engine/common/model/scaling/autoscale.h"
 #include "engine/common/model/scaling/job_management.h"
@@ -146,7 +147,7 @@ struct LocateCommand {
     std::string key;
     std::uint32_t partition = kNoPartition;  // whose offset it is; for the coordinator
     Bytes trails = {};                       // from a reply: look for these shuffled rows instead
-    Bytes inquiry = {};  // replaces the other members; see engine/job/archive/inquiry.h
+    Bytes inquiry = {};  // replaces the other members; see engine/job/archive/tracing/inquiry.h
 };
 // Asks for the rows of a view or an operator; the answer is CommandReply::results.
 struct ResultsCommand {
@@ -244,25 +245,6 @@ struct LocateHit {
     static constexpr std::size_t kLineBytes = 400;
 };
 
-// An input record or an output row.
-struct TailRow {
-    static constexpr std::size_t kBytesMax = 400;  // of the key, and of the text
-
-    Offset offset = 0;  // for an output row, of the record that produced it
-    ShardId shard;
-    Bytes key;
-    Bytes text;  // the record as it was read, or the row's cells as "name=value"
-    bool rejected = false;
-    friend bool operator==(const TailRow&, const TailRow&) = default;
-};
-// Both lists are in offset order, newest last.
-struct Tail {
-    static constexpr std::size_t kRowsMax = 20;
-
-    std::vector<TailRow> input;
-    std::vector<TailRow> output;
-};
-
 struct CommandReply {
     std::uint64_t id = 0;
     bool ok = true;
@@ -270,8 +252,7 @@ struct CommandReply {
     std::string message;         // what happened or what failed: likely cause: next step
     LogIndex version = 0;        // of the shard map after it
     std::vector<LocateHit> hits;
-    std::uint64_t segmentsAsked = 0;  // for locate: filters asked, and how many said maybe
-    std::uint64_t segmentsMaybe = 0;
+    SegmentCounts segments = {};
     PlanForecast forecast = {};        // of a dry run
     std::vector<PlanStep> steps = {};  // that a dry run of a plan would take
     LoadSeries series = {};            // for LoadHistoryCommand
@@ -285,6 +266,10 @@ struct CommandReply {
     LogIndex plan = 0;                           // that the command has started; 0: not reported
     Bytes job = {};  // may contain passwords: never log or record it
     Bytes log = {};  // for MachineLogCommand
+    RefusalParts refusal = {};
+
+    void refuse(const Error& error);
+    Error error() const;  // REQUIRES: !ok
 };
 
 }  // namespace foreshard

@@ -6,7 +6,7 @@
 #include "engine/common/base/time.h"
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/checkpoint.h"
-#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/rows/dead_letter.h"
 #include "engine/common/model/savepoint.h"
 
 #include <cstdint>

@@ -3,7 +3,7 @@
 // answer has one step of the path, and the questions that lead to its neighbours. Values only.
 #include "engine/common/base/ids.h"
 #include "engine/common/base/time.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/model/scaling/partition_snapshot.h"
 
 #include <string>

@@ -4,7 +4,7 @@
 // thousandth of a node.
 #include "engine/common/base/ids.h"
 #include "engine/common/base/names.h"
-#include "engine/common/model/status_codes.h"
+#include "engine/common/model/status/status_codes.h"
 
 #include <array>
 #include <cstdint>

@@ -1,8 +1,8 @@
 #include "engine/common/model/maintenance.h"
 
-#include "engine/common/model/machine_silence.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/spoken_numbers.h"
+#include "engine/common/model/status/machine_silence.h"
 
 #include <algorithm>
 

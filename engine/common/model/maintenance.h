@@ -1,7 +1,7 @@
 #pragma once
 // Whether a machine of a cluster can stop, and the steps that prepare it. Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <optional>
 

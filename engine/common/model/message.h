@@ -7,13 +7,13 @@
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/checkpoint.h"
 #include "engine/common/model/command.h"
-#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/rows/dead_letter.h"
 #include "engine/common/model/load.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/output.h"
 #include "engine/common/model/producer_messages.h"
-#include "engine/common/model/record_cost.h"
+#include "engine/common/model/rows/record_cost.h"
 #include "engine/common/model/scaling/offered_load.h"
-#include "engine/common/model/snapshot_change.h"
+#include "engine/common/model/status/snapshot_change.h"
 
 #include <cstdint>
 #include <optional>

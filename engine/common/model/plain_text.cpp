@@ -2,7 +2,7 @@
 
 #include "engine/common/base/byte_scan.h"
 #include "engine/common/base/check.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,7 +1,7 @@
 #pragma once
 // Numbers and keys as text files hold them. Pure.
 #include "engine/common/base/bytes.h"
-#include "engine/common/model/cell.h"
+#include "engine/common/model/rows/cell.h"
 
 #include <string>
 

@@ -1,7 +1,7 @@
 #include "engine/common/model/policy_text.h"
 
 #include "engine/common/model/byte_size.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/model/scaling/recovery_target.h"
 
 #include <charconv>

@@ -3,6 +3,12 @@ set(CAPNPC_SRC_PREFIX ${CMAKE_CURRENT_SOURCE_DIR})
 file(MAKE_DIRECTORY ${CAPNPC_OUTPUT_DIR})  # capnp does not create it
 capnp_generate_cpp(FORESHARD_SCHEMA_SOURCES FORESHARD_SCHEMA_HEADERS foreshard.capnp)
 
+find_program(PYTHON_PROGRAM python3 REQUIRED)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS foreshard.capnp describe_schema.py)
+execute_process(COMMAND ${PYTHON_PROGRAM} -B describe_schema.py foreshard.capnp
+        ${FORESHARD_GENERATED}/engine/common/wire/generated_descriptions.h
+    WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} COMMAND_ERROR_IS_FATAL ANY)
+
 # Generated code is kept away from our warning flags, and its headers are system headers.
 add_library(fs_wire_schema STATIC ${FORESHARD_SCHEMA_SOURCES} ${FORESHARD_SCHEMA_HEADERS})
 target_include_directories(fs_wire_schema SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR}/gen)

@@ -8,10 +8,10 @@
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/checkpoint.h"
 #include "engine/common/model/control_entry.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/common/model/message.h"
 #include "engine/common/model/raft.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <cstdint>
 

@@ -2,7 +2,7 @@
 // The records of a format 3 frame: packed columns, with keys and texts that point into the raw
 // bytes instead of repeating them. FORMAT.md gives the bytes. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record_columns.h"
+#include "engine/common/model/rows/record_columns.h"
 
 #include <cstdint>
 #include <span>

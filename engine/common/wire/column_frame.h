@@ -2,7 +2,7 @@
 // The envelope of a format 3 frame. Its header follows its records, so a worker can encode and
 // checksum the records before the edge has numbered the frame. FORMAT.md gives the bytes. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 
 #include <cstdint>
 #include <functional>

@@ -12,6 +12,7 @@
 //
 // Members are written in the order of the description, and that order is part of the bytes: a new
 // one comes last. FS_DESCRIBE is for structs that only travel inside others.
+// describe_schema.py generates all descriptions from foreshard.capnp.
 #include "engine/common/wire/codec.h"
 
 namespace foreshard {

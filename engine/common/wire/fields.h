@@ -1,9 +1,6 @@
 #pragma once
 // Private to engine/common/wire: what FieldWriter and FieldReader share.
-#include "engine/common/wire/describe_cluster.h"
-#include "engine/common/wire/describe_coordinator.h"
-#include "engine/common/wire/describe_message.h"
-#include "engine/common/wire/describe_raft.h"
+#include "engine/common/wire/descriptions.h"
 #include "engine/common/wire/foreshard.capnp.h"
 
 #include <cstdint>

@@ -6,19 +6,32 @@
 using Cxx = import "/capnp/c++.capnp";
 $Cxx.namespace("foreshard::schema");
 
+# describe_schema.py maps each struct to the C++ struct of the same name, and each field to the
+# member of the same name. Fields are written in the order of their lines. That order is part of the
+# stored bytes, so never reorder the lines of a struct.
+annotation message(struct) :Void;  # travels in an envelope of the WireType with its name
+annotation shown(field, union) :Void;  # appears in the message's line for people
+annotation member(field) :Text;  # the C++ member, if it is nested: "firstReject.line"
+annotation failure(field) :Void;  # an optional Error, with NAMECode, NAMEReason and NAMEAdviceBytes
+annotation version(field) :UInt32;  # always written; a reader refuses a higher number, and 0
+annotation unused(field) :Void;
+annotation variant(union) :Text;  # the C++ variant
+# The C++ alternative, unless it is the field's type, with the member to send: "DrainCommand.node".
+annotation alternative(field) :Text;
+
 # model/assignment.h, checkpoint.h, load.h, command.h
 
 struct SlotRange {
-  first @0 :UInt32;
-  last @1 :UInt32;
+  first @0 :UInt32 $shown;
+  last @1 :UInt32 $shown;
 }
 
 struct ShardAssignment {
-  shard @0 :UInt32;
+  shard @0 :UInt32 $shown;
   slots @1 :List(SlotRange);
-  node @2 :UInt32;
+  node @2 :UInt32 $shown;
   box @3 :UInt32;
-  epoch @4 :UInt64;
+  epoch @4 :UInt64 $shown;
   intervalOverrideMs @5 :UInt32;
   slotsSince @6 :UInt64;
   parent @7 :Kin;
@@ -29,7 +42,7 @@ struct ShardAssignment {
 }
 
 struct PlanRecord {
-  index @0 :UInt64;
+  index @0 :UInt64 $shown;
   actor @1 :Text;
   reason @2 :Text;
   wallMs @3 :Int64;
@@ -44,46 +57,46 @@ struct PlanRecord {
 }
 
 struct PlanStep {
-  kind @0 :Text;
-  shard @1 :UInt32;
+  kind @0 :Text $shown;
+  shard @1 :UInt32 $shown;
   to @2 :UInt32;
   slots @3 :List(SlotRange);
   ends @4 :UInt32 = 0xffffffff;
 }
 
 struct OpenPlan {
-  index @0 :UInt64;
+  index @0 :UInt64 $shown;
   steps @1 :UInt32;
   left @2 :List(PlanStep);
 }
 
 struct Kin {
-  shard @0 :UInt32 = 0xffffffff;
-  since @1 :UInt64;
+  shard @0 :UInt32 = 0xffffffff $shown;
+  since @1 :UInt64 $shown;
 }
 
 struct IntervalPolicySetting {
-  kind @0 :UInt8;
-  fixedMs @1 :UInt32;
+  kind @0 :UInt8 $shown;
+  fixedMs @1 :UInt32 $shown;
   backWithinMs @2 :UInt32 = 1000;
   overheadMaxPpm @3 :UInt32 = 100000;
   bufferedBytesMax @4 :UInt64;
 }
 
-struct AssignmentEntry {
-  index @0 :UInt64;
+struct AssignmentEntry $message {
+  index @0 :UInt64 $shown;
   term @1 :UInt64;
-  kind @2 :UInt8;
+  kind @2 :UInt8 $shown;
   routing @3 :UInt8;
   policy @4 :IntervalPolicySetting;
   nodes @5 :UInt32;
-  shards @6 :List(ShardAssignment);
-  plan @7 :UInt64;
+  shards @6 :List(ShardAssignment) $shown;
+  plan @7 :UInt64 $shown;
   actor @8 :Text;
   reason @9 :Text;
   wallMs @10 :Int64;
-  group @11 :UInt64;
-  steps @12 :List(PlanStep);
+  group @11 :UInt64 $shown;
+  steps @12 :List(PlanStep) $shown;
   expectedMs @13 :UInt32;
   expectedPauseMs @14 :UInt32;
   cordons @15 :List(UInt32);
@@ -92,17 +105,17 @@ struct AssignmentEntry {
   balance @18 :UInt8 = 1;
 }
 
-struct CheckpointInfo {
-  id @0 :UInt64;
-  shard @1 :UInt32;
-  epoch @2 :UInt64;
-  n @3 :UInt64;
+struct CheckpointInfo $message {
+  id @0 :UInt64 $shown;
+  shard @1 :UInt32 $shown;
+  epoch @2 :UInt64 $shown;
+  n @3 :UInt64 $shown;
   offset @4 :UInt64;
-  kind @5 :UInt8;
-  base @6 :UInt64;
+  kind @5 :UInt8 $shown;
+  base @6 :UInt64 $shown;
   node @7 :UInt32;
-  file @8 :Text;
-  position @9 :UInt64;
+  file @8 :Text $shown;
+  position @9 :UInt64 $shown;
   bytes @10 :UInt64;
   crc @11 :UInt32;
   keys @12 :UInt64;
@@ -113,14 +126,14 @@ struct CheckpointInfo {
   intervalMs @17 :UInt32;
   reason @18 :Text;
   setsBack @19 :Bool;
-  state @20 :UInt8;
+  state @20 :UInt8 $shown;
   keepMin @21 :UInt32;
   slotsSince @22 :UInt64;
   spilledBytes @23 :UInt64;
 }
 
 struct LoadForecast {
-  shard @0 :UInt32;
+  shard @0 :UInt32 $shown;
   p10 @1 :Int32;
   p50 @2 :Int32;
   p90 @3 :Int32;
@@ -191,8 +204,8 @@ struct StageSnapshot {
 }
 
 struct ShardTick {
-  shard @0 :UInt32;
-  records @1 :UInt32;
+  shard @0 :UInt32 $shown;
+  records @1 :UInt32 $shown;
   bytes @2 :UInt32;
   types @3 :List(UInt32);
   typeBytes @4 :List(UInt32);
@@ -218,41 +231,41 @@ struct PredictorStatus {
 }
 
 struct MoveCommand {
-  shards @0 :List(UInt32);
-  to @1 :UInt32;
+  shards @0 :List(UInt32) $shown;
+  to @1 :UInt32 $shown;
 }
 
 struct SplitCommand {
-  shard @0 :UInt32;
-  to @1 :UInt32;
+  shard @0 :UInt32 $shown;
+  to @1 :UInt32 $shown;
   slots @2 :List(SlotRange);
 }
 
 struct IsolateCommand {
-  key @0 :Data;
-  to @1 :UInt32;
-  over @2 :UInt32;
+  key @0 :Data $shown;
+  to @1 :UInt32 $shown;
+  over @2 :UInt32 $shown;
   stage @3 :UInt32;
 }
 
 struct MergeCommand {
-  shard @0 :UInt32;
-  ends @1 :UInt32;
+  shard @0 :UInt32 $shown;
+  ends @1 :UInt32 $shown;
 }
 
 struct IntervalCommand {
-  shard @0 :UInt32;
-  intervalMs @1 :UInt32;
+  shard @0 :UInt32 $shown;
+  intervalMs @1 :UInt32 $shown;
 }
 
 struct StandbyCommand {
-  shard @0 :UInt32;
-  standby @1 :Text;
+  shard @0 :UInt32 $shown;
+  standby @1 :Text $shown;
 }
 
 struct LocateCommand {
-  byKey @0 :Bool;
-  offset @1 :UInt64;
+  byKey @0 :Bool $shown;
+  offset @1 :UInt64 $shown;
   key @2 :Data;
   partition @3 :UInt32 = 4294967295;
   trails @4 :Data;
@@ -274,20 +287,20 @@ struct ResultsCommand {
 }
 
 struct RestoreCommand {
-  shard @0 :UInt32;
-  checkpoint @1 :UInt64;
+  shard @0 :UInt32 $shown;
+  checkpoint @1 :UInt64 $shown;
 }
 
 struct DrillCommand {
-  kind @0 :Text;
-  node @1 :UInt32;
+  kind @0 :Text $shown;
+  node @1 :UInt32 $shown;
   fault @2 :Text = "constant";
   worker @3 :Bool;
 }
 
 struct DecideCommand {
-  proposal @0 :UInt64;
-  accept @1 :Bool;
+  proposal @0 :UInt64 $shown;
+  accept @1 :Bool $shown;
 }
 
 struct TailRow {
@@ -304,12 +317,12 @@ struct Tail {
 }
 
 struct LocateHit {
-  verified @0 :Bool;
-  shard @1 :UInt32;
-  box @2 :UInt32;
+  verified @0 :Bool $shown;
+  shard @1 :UInt32 $shown;
+  box @2 :UInt32 $shown;
   file @3 :Text;
   position @4 :UInt64;
-  n @5 :UInt64;
+  n @5 :UInt64 $shown;
   firstOffset @6 :UInt64;
   lastOffset @7 :UInt64;
   records @8 :UInt64;
@@ -319,15 +332,15 @@ struct LocateHit {
   stageName @12 :Text;
 }
 
-struct CommandReply {
-  id @0 :UInt64;
-  ok @1 :Bool;
+struct CommandReply $message {
+  id @0 :UInt64 $shown;
+  ok @1 :Bool $shown;
   code @2 :UInt8;
-  message @3 :Text;
-  version @4 :UInt64;
+  message @3 :Text $shown;
+  version @4 :UInt64 $shown;
   hits @5 :List(LocateHit);
-  segmentsAsked @6 :UInt64;
-  segmentsMaybe @7 :UInt64;
+  segmentsAsked @6 :UInt64 $member("segments.asked");
+  segmentsMaybe @7 :UInt64 $member("segments.maybe");
   forecast @8 :PlanForecast;
   steps @9 :List(PlanStep);
   series @10 :LoadSeries;
@@ -340,10 +353,13 @@ struct CommandReply {
   plan @17 :UInt64;
   job @18 :Data;
   log @19 :Data;
+  refusalReason @20 :UInt8 $member("refusal.reason");
+  refusalAdviceBytes @21 :UInt32 $member("refusal.adviceBytes");
+  refusalValues @22 :List(Text) $member("refusal.values");
 }
 
 struct NodeForecast {
-  node @0 :UInt32;
+  node @0 :UInt32 $shown;
   before @1 :Int32;
   after @2 :Int32;
   afterP10 @3 :Int32;
@@ -351,7 +367,7 @@ struct NodeForecast {
 }
 
 struct PlanForecast {
-  steps @0 :UInt32;
+  steps @0 :UInt32 $shown;
   nodes @1 :List(NodeForecast);
   bytes @2 :UInt64;
   records @3 :UInt64;
@@ -359,34 +375,34 @@ struct PlanForecast {
   durationMs @5 :UInt32;
 }
 
-struct Command {
-  id @0 :UInt64;
-  dryRun @1 :Bool;
+struct Command $message {
+  id @0 :UInt64 $shown;
+  dryRun @1 :Bool $shown;
   expectVersion @2 :UInt64;
   actor @3 :Text;
-  body :union {
-    status @4 :Void;
+  body :union $variant("CommandBody") $shown {
+    status @4 :Void $alternative("StatusCommand");
     move @5 :MoveCommand;
     interval @6 :IntervalCommand;
-    checkpointShard @7 :UInt32;
-    policy @8 :IntervalPolicySetting;
+    checkpointShard @7 :UInt32 $alternative("CheckpointCommand.shard");
+    policy @8 :IntervalPolicySetting $alternative("PolicyCommand.policy");
     drill @9 :DrillCommand;
     locate @10 :LocateCommand;
-    subscribe @11 :Void;
-    stop @12 :Void;
+    subscribe @11 :Void $alternative("SubscribeCommand");
+    stop @12 :Void $alternative("StopCommand");
     restore @13 :RestoreCommand;
     split @14 :SplitCommand;
     merge @15 :MergeCommand;
     isolate @16 :IsolateCommand;
-    drain @17 :UInt32;
-    undo @18 :UInt64;
+    drain @17 :UInt32 $alternative("DrainCommand.node");
+    undo @18 :UInt64 $alternative("UndoCommand.plan");
     cordon @19 :CordonCommand;
-    rebalance @20 :Void;
-    rescale @21 :UInt32;
+    rebalance @20 :Void $alternative("RebalanceCommand");
+    rescale @21 :UInt32 $alternative("RescaleCommand.shards");
     cancel @22 :CancelCommand;
     member @23 :MemberCommand;
-    plan @24 :List(PlanStep);
-    follow @25 :UInt64;
+    plan @24 :List(PlanStep) $alternative("PlanCommand.steps");
+    follow @25 :UInt64 $alternative("FollowCommand.has");
     balance @26 :BalanceCommand;
     decide @27 :DecideCommand;
     standby @28 :StandbyCommand;
@@ -395,19 +411,19 @@ struct Command {
     seedLoad @32 :SeedLoadCommand;
     loadHistory @33 :LoadHistoryCommand;
     history @34 :HistoryCommand;
-    transferLeader @35 :UInt32;
-    inviteMachine @36 :Void;
+    transferLeader @35 :UInt32 $alternative("TransferLeaderCommand.member");
+    inviteMachine @36 :Void $alternative("InviteMachineCommand");
     removeMachine @37 :RemoveMachineCommand;
-    tail @38 :Void;
+    tail @38 :Void $alternative("TailCommand");
     savepoint @39 :SavepointCommand;
     movePartition @40 :MovePartitionCommand;
     results @42 :ResultsCommand;
     clusterPlan @43 :ClusterPlanCommand;
     manageJob @44 :ManageJobCommand;
-    jobVersions @45 :Void;
+    jobVersions @45 :Void $alternative("JobVersionsCommand");
     machineLog @46 :MachineLogCommand;
     invitation @47 :InvitationCommand;
-    testAlert @48 :Void;
+    testAlert @48 :Void $alternative("TestAlertCommand");
   }
   protocol @29 :UInt32 = 1;
   partition @41 :UInt32 = 4294967295;
@@ -416,87 +432,87 @@ struct Command {
 }
 
 struct HistoryCommand {
-  fromMs @0 :Int64;
-  toMs @1 :Int64;
-  moments @2 :UInt32;
+  fromMs @0 :Int64 $shown;
+  toMs @1 :Int64 $shown;
+  moments @2 :UInt32 $shown;
   version @3 :UInt32;
 }
 
 struct CordonCommand {
-  node @0 :UInt32;
-  lift @1 :Bool;
+  node @0 :UInt32 $shown;
+  lift @1 :Bool $shown;
 }
 
 struct CancelCommand {
-  plan @0 :UInt64;
-  shard @1 :UInt32 = 0xffffffff;
+  plan @0 :UInt64 $shown;
+  shard @1 :UInt32 = 0xffffffff $shown;
 }
 
 struct RemoveMachineCommand {
-  name @0 :Text;
+  name @0 :Text $shown;
 }
 
 struct MemberCommand {
-  change @0 :Text;
-  member @1 :UInt32;
+  change @0 :Text $shown;
+  member @1 :UInt32 $shown;
 }
 
 struct BalanceCommand {
-  mode @0 :Text;
+  mode @0 :Text $shown;
 }
 
 # model/message.h
 
-struct Subscribe {
-  node @0 :UInt32;
-  incarnation @1 :UInt32;
-  shard @2 :UInt32;
-  epoch @3 :UInt64;
-  fromN @4 :UInt64;
-  window @5 :UInt64;
-  fence @6 :UInt64;
-  follows @7 :Bool;
+struct Subscribe $message {
+  node @0 :UInt32 $shown;
+  incarnation @1 :UInt32 $shown;
+  shard @2 :UInt32 $shown;
+  epoch @3 :UInt64 $shown;
+  fromN @4 :UInt64 $shown;
+  window @5 :UInt64 $shown;
+  fence @6 :UInt64 $shown;
+  follows @7 :Bool $shown;
 }
 
-struct Applied {
-  node @0 :UInt32;
-  shard @1 :UInt32;
-  epoch @2 :UInt64;
-  n @3 :UInt64;
+struct Applied $message {
+  node @0 :UInt32 $shown;
+  shard @1 :UInt32 $shown;
+  epoch @2 :UInt64 $shown;
+  n @3 :UInt64 $shown;
   wakeMs @4 :Int64;
   outputN @5 :UInt64;
   sinkN @6 :UInt64;
 }
 
-struct RouteTable {
-  version @0 :UInt64;
-  routing @1 :UInt8;
-  shards @2 :List(ShardAssignment);
-  base @3 :UInt64;
-  removed @4 :List(UInt32);
+struct RouteTable $message {
+  version @0 :UInt64 $shown;
+  routing @1 :UInt8 $shown;
+  shards @2 :List(ShardAssignment) $shown;
+  base @3 :UInt64 $shown;
+  removed @4 :List(UInt32) $shown;
 }
 
-struct Truncate {
-  shard @0 :UInt32;
-  n @1 :UInt64;
-  savedN @2 :UInt64;
-  fence @3 :UInt64;
+struct Truncate $message {
+  shard @0 :UInt32 $shown;
+  n @1 :UInt64 $shown;
+  savedN @2 :UInt64 $shown;
+  fence @3 :UInt64 $shown;
 }
 
-struct Retain {
-  shard @0 :UInt32;
-  fence @1 :UInt64;
-  fromN @2 :UInt64;
-  dryRun @3 :Bool;
+struct Retain $message {
+  shard @0 :UInt32 $shown;
+  fence @1 :UInt64 $shown;
+  fromN @2 :UInt64 $shown;
+  dryRun @3 :Bool $shown;
 }
 
-struct Retained {
-  shard @0 :UInt32;
-  fence @1 :UInt64;
-  lastN @2 :UInt64;
-  missingFirst @3 :UInt64;
-  missingLast @4 :UInt64;
-  failure @5 :Text;
+struct Retained $message {
+  shard @0 :UInt32 $shown;
+  fence @1 :UInt64 $shown;
+  lastN @2 :UInt64 $shown;
+  missingFirst @3 :UInt64 $shown;
+  missingLast @4 :UInt64 $shown;
+  failure @5 :Text $failure;
   failureCode @6 :UInt8;
   failureReason @7 :UInt8;
   failureAdviceBytes @8 :UInt32;
@@ -505,8 +521,8 @@ struct Retained {
 struct EdgeShardReport {
   tick @0 :ShardTick;
   recordsIn @1 :UInt64;
-  lastN @2 :UInt64;
-  nextOffset @3 :UInt64;
+  lastN @2 :UInt64 $shown;
+  nextOffset @3 :UInt64 $shown;
   bufferedBytes @4 :UInt64;
   bufferedRecords @5 :UInt64;
   middleSlot @6 :UInt32;
@@ -516,110 +532,110 @@ struct EdgeShardReport {
   hottestSlot @10 :UInt32;
 }
 
-struct EdgeReport {
-  routeVersion @0 :UInt64;
-  tick @1 :UInt64;
-  source @2 :SourceSnapshot;
+struct EdgeReport $message {
+  routeVersion @0 :UInt64 $shown;
+  tick @1 :UInt64 $shown;
+  source @2 :SourceSnapshot $shown;
   boxBytes @3 :UInt64;
   diskFreeBytes @4 :UInt64;
-  drained @5 :Bool;
-  failure @6 :Text;
+  drained @5 :Bool $shown;
+  failure @6 :Text $failure;
   failureCode @7 :UInt8;
+  failureReason @13 :UInt8;
+  failureAdviceBytes @14 :UInt32;
   shards @8 :List(EdgeShardReport);
   offer @9 :SourceOffer;
   holdsVersion @10 :UInt64;
   held @11 :List(HeldFrames);
   stages @12 :List(EdgeStageReport);
-  failureReason @13 :UInt8;
-  failureAdviceBytes @14 :UInt32;
   awaitsInput @15 :Bool;
 }
 
 struct BusyRange {
-  slots @0 :SlotRange;
-  share @1 :Int32;
+  slots @0 :SlotRange $shown;
+  share @1 :Int32 $shown;
 }
 
 struct SourceOffer {
   uptimeNanos @0 :Int64;
-  records @1 :UInt64;
-  waiting @2 :UInt64;
-  backfilling @3 :Bool;
+  records @1 :UInt64 $shown;
+  waiting @2 :UInt64 $shown;
+  backfilling @3 :Bool $shown;
   busy @4 :List(BusyRange);
-  backfillFirst @5 :Int64;
-  backfillRecords @6 :List(UInt32);
+  backfillFirst @5 :Int64 $member("backfill.first");
+  backfillRecords @6 :List(UInt32) $member("backfill.records");
 }
 
 struct Seam {
-  since @0 :UInt64;
+  since @0 :UInt64 $shown;
   slots @1 :List(SlotRange);
-  births @2 :List(ShardAssignment);
-  takesFrom @3 :UInt32 = 0xffffffff;
-  taken @4 :List(CheckpointInfo);
-  shared @5 :List(SlotRange);
+  births @2 :List(ShardAssignment) $shown;
+  takesFrom @3 :UInt32 = 0xffffffff $shown;
   takesSince @6 :UInt64;
+  taken @4 :List(CheckpointInfo) $shown;
+  shared @5 :List(SlotRange);
 }
 
-struct Assign {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
-  intervalMs @2 :UInt32;
-  chain @3 :List(CheckpointInfo);
-  cause @4 :Text;
-  dead @5 :List(RecordPlace);
-  suspects @6 :List(Suspect);
-  fence @7 :UInt64;
+struct Assign $message {
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  intervalMs @2 :UInt32 $shown;
+  chain @3 :List(CheckpointInfo) $shown;
+  cause @4 :Text $shown;
+  dead @5 :List(RecordPlace) $shown;
+  suspects @6 :List(Suspect) $shown;
+  fence @7 :UInt64 $shown;
   seam @8 :Seam;
-  follows @9 :Bool;
-  incarnation @10 :UInt32;
+  follows @9 :Bool $shown;
+  incarnation @10 :UInt32 $shown;
   stage @11 :UInt32;
   replaysAncestors @12 :Bool;
 }
 
-struct Revoke {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
+struct Revoke $message {
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
 }
 
-struct SetInterval {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
-  intervalMs @2 :UInt32;
+struct SetInterval $message {
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  intervalMs @2 :UInt32 $shown;
 }
 
-struct CheckpointNow {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
-  reason @2 :Text;
+struct CheckpointNow $message {
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  reason @2 :Text $shown;
 }
 
-struct CheckpointAnswer {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
-  id @2 :UInt64;
-  outcome @3 :UInt8;
+struct CheckpointAnswer $message {
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  id @2 :UInt64 $shown;
+  outcome @3 :UInt8 $shown;
 }
 
-struct CheckpointDone {
-  node @0 :UInt32;
-  info @1 :CheckpointInfo;
+struct CheckpointDone $message {
+  node @0 :UInt32 $shown;
+  info @1 :CheckpointInfo $shown;
 }
 
-struct Subscribed {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
-  lastN @2 :UInt64;
+struct Subscribed $message {
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  lastN @2 :UInt64 $shown;
   appended @3 :UInt64;
 }
 
-struct Recovered {
-  node @0 :UInt32;
-  shard @1 :UInt32;
-  epoch @2 :UInt64;
-  cause @3 :Text;
+struct Recovered $message {
+  node @0 :UInt32 $shown;
+  shard @1 :UInt32 $shown;
+  epoch @2 :UInt64 $shown;
+  cause @3 :Text $shown;
   loadMicros @4 :Int64;
   replayMicros @5 :Int64;
-  recordsReplayed @6 :UInt64;
+  recordsReplayed @6 :UInt64 $shown;
 }
 
 struct TimerReport {
@@ -632,16 +648,16 @@ struct TimerReport {
 }
 
 struct NodeShardReport {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
-  state @2 :UInt8;
-  applied @3 :UInt64;
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  state @2 :UInt8 $shown;
+  applied @3 :UInt64 $shown;
   appliedOffset @4 :UInt64;
   recordsApplied @5 :UInt64;
   busyNanos @6 :Int64;
   checkpointNanos @7 :Int64;
   intervalMs @8 :UInt32;
-  outputsPending @9 :UInt64;
+  outputsPending @9 :UInt64 $shown;
   outputBytes @10 :UInt64;
   outputsFull @11 :Bool;
   outputFloor @12 :UInt64;
@@ -652,24 +668,24 @@ struct NodeShardReport {
   stage @17 :StageFigures;
 }
 
-struct NodeReport {
-  node @0 :UInt32;
-  incarnation @1 :UInt32;
+struct NodeReport $message {
+  node @0 :UInt32 $shown;
+  incarnation @1 :UInt32 $shown;
   uptimeNanos @2 :Int64;
   busyNanos @3 :Int64;
   rssBytes @4 :UInt64;
   netBytes @5 :UInt64;
   latencyBuckets @6 :List(UInt64);
-  shards @7 :List(NodeShardReport);
-  failure @8 :Text;
+  shards @7 :List(NodeShardReport) $shown;
+  failure @8 :Text $failure;
   failureCode @9 :UInt8;
-  costs @10 :List(RecordCost);
-  outputLatencyBuckets @11 :List(UInt64);
-  followers @12 :List(NodeShardReport);
-  residentBytes @13 :UInt64;
-  spilledBytes @14 :UInt64;
   failureReason @15 :UInt8;
   failureAdviceBytes @16 :UInt32;
+  costs @10 :List(RecordCost);
+  outputLatencyBuckets @11 :List(UInt64);
+  followers @12 :List(NodeShardReport) $shown;
+  residentBytes @13 :UInt64;
+  spilledBytes @14 :UInt64;
   time @17 :List(TimeShare);
 }
 
@@ -679,96 +695,96 @@ struct RecordCost {
   records @2 :Float64;
 }
 
-struct RecordCosts {
+struct RecordCosts $message {
   costs @0 :List(RecordCost);
 }
 
-struct PredictRequest {
-  tick @0 :UInt64;
+struct PredictRequest $message {
+  tick @0 :UInt64 $shown;
   shards @1 :List(ShardTick);
 }
 
-struct PredictReply {
-  tick @0 :UInt64;
-  model @1 :Text;
+struct PredictReply $message {
+  tick @0 :UInt64 $shown;
+  model @1 :Text $shown;
   batchMs @2 :Float64;
-  failure @3 :Text;
+  failure @3 :Text $shown;
   loads @4 :List(LoadForecast);
 }
 
-struct RestoreFailed {
-  node @0 :UInt32;
-  shard @1 :UInt32;
-  epoch @2 :UInt64;
-  id @3 :UInt64;
-  code @4 :UInt8;
-  text @5 :Text;
+struct RestoreFailed $message {
+  node @0 :UInt32 $shown;
+  shard @1 :UInt32 $shown;
+  epoch @2 :UInt64 $shown;
+  id @3 :UInt64 $shown;
+  code @4 :UInt8 $shown;
+  text @5 :Text $shown;
 }
 
-struct ScrubRequest {
-  id @0 :UInt64;
-  chain @1 :List(CheckpointInfo);
+struct ScrubRequest $message {
+  id @0 :UInt64 $shown;
+  chain @1 :List(CheckpointInfo) $shown;
 }
 
-struct ScrubReply {
-  id @0 :UInt64;
-  bad @1 :UInt64;
-  code @2 :UInt8;
-  text @3 :Text;
+struct ScrubReply $message {
+  id @0 :UInt64 $shown;
+  bad @1 :UInt64 $shown;
+  code @2 :UInt8 $shown;
+  text @3 :Text $shown;
 }
 
-struct LocateRequest {
-  id @0 :UInt64;
-  replyTo @1 :Text;
-  what @2 :LocateCommand;
+struct LocateRequest $message {
+  id @0 :UInt64 $shown;
+  replyTo @1 :Text $shown;
+  what @2 :LocateCommand $shown;
 }
 
-struct LocateReply {
-  id @0 :UInt64;
-  reply @1 :CommandReply;
+struct LocateReply $message {
+  id @0 :UInt64 $shown;
+  reply @1 :CommandReply $shown;
 }
 
-struct Stop {}
+struct Stop $message {}
 
 # model/output.h
 
-struct OutputBatch {
-  node @0 :UInt32;
+struct OutputBatch $message {
+  node @0 :UInt32 $shown;
   stream @1 :UInt64;
-  shard @2 :UInt32;
-  epoch @3 :UInt64;
-  n @4 :UInt64;
-  previous @5 :UInt64;
-  floor @6 :UInt64;
-  rows @7 :UInt32;
+  shard @2 :UInt32 $shown;
+  epoch @3 :UInt64 $shown;
+  n @4 :UInt64 $shown;
+  previous @5 :UInt64 $shown;
+  floor @6 :UInt64 $shown;
+  rows @7 :UInt32 $shown;
   packed @8 :Data;
   columns @9 :Text;
   roundStage @10 :UInt32;
 }
 
-struct Produce {
-  producer @0 :UInt64;
-  n @1 :UInt64;
-  oldest @2 :UInt64;
+struct Produce $message {
+  producer @0 :UInt64 $shown;
+  n @1 :UInt64 $shown;
+  oldest @2 :UInt64 $shown;
   lines @3 :Data;
 }
 
-struct Produced {
-  producer @0 :UInt64;
-  n @1 :UInt64;
-  failure @2 :Text;
+struct Produced $message {
+  producer @0 :UInt64 $shown;
+  n @1 :UInt64 $shown;
+  failure @2 :Text $failure;
   failureCode @3 :UInt8;
-  credit @4 :UInt64;
   failureReason @5 :UInt8;
   failureAdviceBytes @6 :UInt32;
+  credit @4 :UInt64;
 }
 
-struct OutputTaken {
-  node @0 :UInt32;
-  shard @1 :UInt32;
-  epoch @2 :UInt64;
-  n @3 :UInt64;
-  failure @4 :Text;
+struct OutputTaken $message {
+  node @0 :UInt32 $shown;
+  shard @1 :UInt32 $shown;
+  epoch @2 :UInt64 $shown;
+  n @3 :UInt64 $shown;
+  failure @4 :Text $failure;
   failureCode @5 :UInt8;
   failureReason @6 :UInt8;
   failureAdviceBytes @7 :UInt32;
@@ -776,194 +792,194 @@ struct OutputTaken {
 }
 
 struct RoundEnd {
-  shard @0 :UInt32;
-  n @1 :UInt64;
-  neededN @2 :UInt64;
+  shard @0 :UInt32 $shown;
+  n @1 :UInt64 $shown;
+  neededN @2 :UInt64 $shown;
 }
 
-struct OutputRound {
-  stage @0 :UInt32;
-  ends @1 :List(RoundEnd);
-  isApplied @2 :Bool;
+struct OutputRound $message {
+  stage @0 :UInt32 $shown;
+  ends @1 :List(RoundEnd) $shown;
+  isApplied @2 :Bool $shown;
 }
 
-struct SinkAsk {}
+struct SinkAsk $message {}
 
-struct SinkStatus {
+struct SinkStatus $message {
   stream @0 :UInt64;
-  rows @1 :UInt64;
+  rows @1 :UInt64 $shown;
   bytes @2 :UInt64;
-  problem @3 :Text;
+  problem @3 :Text $shown;
   isSlow @4 :Bool;
 }
 
 struct SinkShard {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
-  n @2 :UInt64;
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  n @2 :UInt64 $shown;
 }
 
-struct SinkProgress {
-  stream @0 :UInt64;
+struct SinkProgress $message {
+  stream @0 :UInt64 $shown;
   format @1 :UInt8;
-  bytes @2 :UInt64;
+  bytes @2 :UInt64 $shown;
   tailCrc @3 :UInt32;
   cut @4 :Bool;
-  shards @5 :List(SinkShard);
   tail @6 :Data;
+  shards @5 :List(SinkShard);
   columns @7 :Text;
   rotations @8 :UInt64;
   begunMs @9 :Int64;
 }
 
-struct SinkBinding {
-  uri @0 :Text;
-  mode @1 :UInt8;
+struct SinkBinding $message {
+  uri @0 :Text $shown;
+  mode @1 :UInt8 $shown;
   stream @2 :UInt64;
 }
 
-struct Poisoned {
-  node @0 :UInt32;
-  epoch @1 :UInt64;
-  letter @2 :DeadLetter;
+struct Poisoned $message {
+  node @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  letter @2 :DeadLetter $shown;
 }
 
-struct Quarantined {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
-  offset @2 :UInt64;
+struct Quarantined $message {
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  offset @2 :UInt64 $shown;
 }
 
 # model/dead_letter.h
 
 struct RecordPlace {
-  shard @0 :UInt32;
-  n @1 :UInt64;
-  index @2 :UInt32;
-  offset @3 :UInt64;
+  shard @0 :UInt32 $shown;
+  n @1 :UInt64 $shown;
+  index @2 :UInt32 $shown;
+  offset @3 :UInt64 $shown;
 }
 
-struct DeadLetter {
-  place @0 :RecordPlace;
+struct DeadLetter $message {
+  place @0 :RecordPlace $shown;
   key @1 :Data;
   raw @2 :Data;
   crc @3 :UInt32;
-  reason @4 :Text;
-  tries @5 :UInt32;
+  reason @4 :Text $shown;
+  tries @5 :UInt32 $shown;
   wallMs @6 :Int64;
 }
 
 struct Suspect {
-  place @0 :RecordPlace;
-  tries @1 :UInt32;
+  place @0 :RecordPlace $shown;
+  tries @1 :UInt32 $shown;
   life @2 :UInt64;
   reason @3 :Text;
 }
 
-struct SuspectList {
-  suspects @0 :List(Suspect);
+struct SuspectList $message {
+  suspects @0 :List(Suspect) $shown;
 }
 
 # model/savepoint.h
 
 struct Savepoint {
-  name @0 :Text;
-  createdMs @1 :Int64;
-  checkpoint @2 :CheckpointInfo;
-  bases @3 :List(CheckpointInfo);
+  name @0 :Text $shown;
+  createdMs @1 :Int64 $shown;
+  checkpoint @2 :CheckpointInfo $shown;
+  bases @3 :List(CheckpointInfo) $shown;
 }
 
 struct SavepointChanged {
-  name @0 :Text;
-  shard @1 :UInt32;
-  checkpoint @2 :UInt64;
+  name @0 :Text $shown;
+  shard @1 :UInt32 $shown;
+  checkpoint @2 :UInt64 $shown;
 }
 
 struct SavepointCommand {
-  action @0 :UInt8;
-  name @1 :Text;
-  shard @2 :UInt32;
-  checkpoint @3 :UInt64;
+  action @0 :UInt8 $shown;
+  name @1 :Text $shown;
+  shard @2 :UInt32 $shown;
+  checkpoint @3 :UInt64 $shown;
 }
 
 struct SavepointSnapshot {
-  name @0 :Text;
-  createdMs @1 :Int64;
-  checkpoint @2 :CheckpointInfo;
-  state @3 :UInt8;
-  stateBytes @4 :UInt64;
-  boxBytes @5 :UInt64;
+  name @0 :Text $shown;
+  createdMs @1 :Int64 $shown;
+  checkpoint @2 :CheckpointInfo $shown;
+  state @3 :UInt8 $shown;
+  stateBytes @4 :UInt64 $shown;
+  boxBytes @5 :UInt64 $shown;
 }
 
 struct FrameHold {
-  shard @0 :UInt32;
-  n @1 :UInt64;
+  shard @0 :UInt32 $shown;
+  n @1 :UInt64 $shown;
 }
 
-struct HoldFrames {
-  version @0 :UInt64;
-  holds @1 :List(FrameHold);
+struct HoldFrames $message {
+  version @0 :UInt64 $shown;
+  holds @1 :List(FrameHold) $shown;
 }
 
 struct HeldFrames {
-  hold @0 :FrameHold;
-  bytes @1 :UInt64;
+  hold @0 :FrameHold $shown;
+  bytes @1 :UInt64 $shown;
 }
 
 # model/control_entry.h
 
 struct CheckpointsJudged {
-  shard @0 :UInt32;
-  ids @1 :List(UInt64);
-  state @2 :UInt8;
+  shard @0 :UInt32 $shown;
+  ids @1 :List(UInt64) $shown;
+  state @2 :UInt8 $shown;
 }
 
 struct CheckpointsReinstated {
-  shard @0 :UInt32;
-  chain @1 :List(UInt64);
+  shard @0 :UInt32 $shown;
+  chain @1 :List(UInt64) $shown;
 }
 
 struct BlobWritten {
-  key @0 :Text;
+  key @0 :Text $shown;
   value @1 :Data;
 }
 
-struct ControlEntry {
-  index @0 :UInt64;
+struct ControlEntry $message {
+  index @0 :UInt64 $shown;
   term @1 :UInt64;
   wallMs @2 :Int64;
-  change :union {
+  change :union $variant("ControlChange") $shown {
     assignment @3 :AssignmentEntry;
-    listed @4 :CheckpointInfo;
+    listed @4 :CheckpointInfo $alternative("CheckpointListed.info");
     judged @5 :CheckpointsJudged;
     reinstated @6 :CheckpointsReinstated;
     letter @7 :DeadLetter;
-    fenceRaised @8 :UInt32;
-    roster @9 :Data;
+    fenceRaised @8 :UInt32 $alternative("FenceRaised.shard");
+    roster @9 :Data $alternative("RosterChanged.roster");
     blob @10 :BlobWritten;
     savepoint @11 :SavepointChanged;
   }
 }
 
 struct ShardFence {
-  shard @0 :UInt32;
-  fence @1 :UInt64;
+  shard @0 :UInt32 $shown;
+  fence @1 :UInt64 $shown;
 }
 
-struct ControlSnapshot {
-  index @0 :UInt64;
+struct ControlSnapshot $message {
+  index @0 :UInt64 $shown;
   term @1 :UInt64;
   wallMs @2 :Int64;
-  version @3 :UInt64;
+  version @3 :UInt64 $shown;
   routing @4 :UInt8;
   policy @5 :IntervalPolicySetting;
   nodes @6 :UInt32;
   shards @7 :List(ShardAssignment);
   fences @8 :List(ShardFence);
-  lastCheckpoint @9 :UInt64;
+  lastCheckpoint @9 :UInt64 $shown;
   keepMin @10 :UInt32;
-  parts @11 :UInt32;
-  replaces @12 :Bool;
+  parts @11 :UInt32 $shown;
+  replaces @12 :Bool $shown;
   ended @13 :List(ShardAssignment);
   recordsOfEnded @14 :UInt64;
   plans @15 :List(PlanRecord);
@@ -999,7 +1015,6 @@ struct ShardSnapshot {
   appliedOffset @18 :UInt64;
   hasCheckpoint @19 :Bool;
   lastCheckpoint @20 :CheckpointInfo;
-  notUsed21 @21 :Int64;
   recoveryEstimateMs @22 :Int64;
   recordsPerSecond @23 :Float64;
   bytesPerSecond @24 :Float64;
@@ -1017,6 +1032,7 @@ struct ShardSnapshot {
   restorable @36 :List(UInt64);
   delivered @37 :UInt64;
   stage @38 :UInt32;
+  notUsed21 @21 :Int64 $unused;
 }
 
 struct NodeSnapshot {
@@ -1161,20 +1177,20 @@ struct SourceSnapshot {
   recordsIn @2 :UInt64;
   recordsRejected @3 :UInt64;
   bytesInvalidUtf8 @4 :UInt64;
-  nextOffset @5 :UInt64;
-  end @6 :Bool;
+  nextOffset @5 :UInt64 $shown;
+  startOffset @18 :UInt64;
+  end @6 :Bool $shown;
   lastReject @7 :Text;
-  problem @8 :Text;
+  problem @8 :Text $shown;
   rejectsByReason @9 :List(UInt64);
   rejectedLines @10 :UInt64;
   blankLines @11 :UInt64;
   timesUnreadable @12 :UInt64;
-  firstRejectLine @13 :UInt64;
-  firstRejectReason @14 :UInt8;
-  newestRejectLine @15 :UInt64;
-  newestRejectReason @16 :UInt8;
+  firstRejectLine @13 :UInt64 $member("firstReject.line");
+  firstRejectReason @14 :UInt8 $member("firstReject.reason");
+  newestRejectLine @15 :UInt64 $member("newestReject.line");
+  newestRejectReason @16 :UInt8 $member("newestReject.reason");
   note @17 :Text;
-  startOffset @18 :UInt64;
   recordsFiltered @19 :UInt64;
   streamTimeMs @20 :Int64;
   sight @21 :SourceSight;
@@ -1200,7 +1216,7 @@ struct SinkSnapshot {
 }
 
 struct PlanSnapshot {
-  index @0 :UInt64;
+  index @0 :UInt64 $shown;
   actor @1 :Text;
   reason @2 :Text;
   wallMs @3 :Int64;
@@ -1216,9 +1232,9 @@ struct PlanSnapshot {
 }
 
 struct ProposalSnapshot {
-  id @0 :UInt64;
+  id @0 :UInt64 $shown;
   wallMs @1 :Int64;
-  state @2 :Text;
+  state @2 :Text $shown;
   need @3 :Text;
   command @4 :Text;
   idle @5 :Int32;
@@ -1238,11 +1254,11 @@ struct ProposalSnapshot {
 }
 
 struct DrillSnapshot {
-  id @0 :UInt64;
+  id @0 :UInt64 $shown;
   wallMs @1 :Int64;
-  kind @2 :Text;
-  target @3 :UInt32;
-  over @4 :Bool;
+  kind @2 :Text $shown;
+  target @3 :UInt32 $shown;
+  over @4 :Bool $shown;
   shards @5 :UInt32;
   promisedMs @6 :Int64;
   forecastMs @7 :Int64;
@@ -1310,17 +1326,17 @@ struct CapacityAdvice {
   rates @9 :RateOutlook;
 }
 
-struct CapacityRequest {
-  historyId @0 :UInt64;
+struct CapacityRequest $message {
+  historyId @0 :UInt64 $shown;
   terms @1 :CapacityTerms;
-  historyFirst @2 :Int64;
-  historyEnd @3 :Int64;
+  historyFirst @2 :Int64 $shown;
+  historyEnd @3 :Int64 $shown;
   part @4 :LoadSeries;
 }
 
-struct CapacityReply {
-  historyId @0 :UInt64;
-  receivedEnd @1 :Int64;
+struct CapacityReply $message {
+  historyId @0 :UInt64 $shown;
+  receivedEnd @1 :Int64 $shown;
   advice @2 :CapacityAdvice;
 }
 
@@ -1333,23 +1349,23 @@ struct AutoscaleSettings {
 }
 
 struct AutoscaleCommand {
-  setsMode @0 :Bool;
-  mode @1 :UInt8;
-  minNodes @2 :UInt32;
-  maxNodes @3 :UInt32;
-  lateAfterMs @4 :Int64;
+  setsMode @0 :Bool $shown;
+  mode @1 :UInt8 $shown;
+  minNodes @2 :UInt32 $shown;
+  maxNodes @3 :UInt32 $shown;
+  lateAfterMs @4 :Int64 $shown;
   lateShare @5 :Float64;
-  accept @6 :Bool;
+  accept @6 :Bool $shown;
   pausesClock @7 :Bool;
   resumesClock @8 :Bool;
 }
 
 struct ExpectCommand {
-  cancel @0 :UInt64;
+  cancel @0 :UInt64 $shown;
   factor @1 :Float64;
-  atMs @2 :Int64;
-  inMs @3 :Int64;
-  forMs @4 :Int64;
+  atMs @2 :Int64 $shown;
+  inMs @3 :Int64 $shown;
+  forMs @4 :Int64 $shown;
 }
 
 struct SeedLoadCommand {
@@ -1357,8 +1373,8 @@ struct SeedLoadCommand {
 }
 
 struct LoadHistoryCommand {
-  first @0 :Int64;
-  minutes @1 :Int64;
+  first @0 :Int64 $shown;
+  minutes @1 :Int64 $shown;
 }
 
 struct LoadExpectation {
@@ -1494,8 +1510,8 @@ struct CapacitySnapshot {
   clockPaused @26 :Bool;
 }
 
-struct CapacityState {
-  version @0 :UInt32;
+struct CapacityState $message {
+  version @0 :UInt32 $version(1);
   configured @1 :AutoscaleSettings;
   settings @2 :AutoscaleSettings;
   leadMs @3 :Int64;
@@ -1531,12 +1547,12 @@ struct IntervalGain {
   singleReplayMs @6 :Float64;
 }
 
-struct ClusterSnapshot {
-  seq @0 :UInt64;
+struct ClusterSnapshot $message {
+  seq @0 :UInt64 $shown;
   wallMs @1 :Int64;
   uptimeSeconds @2 :Float64;
-  state @3 :UInt8;
-  failure @4 :Text;
+  state @3 :UInt8 $shown;
+  failure @4 :Text $shown;
   dataDirectory @5 :Text;
   routing @6 :UInt8;
   policy @7 :IntervalPolicySetting;
@@ -1606,8 +1622,8 @@ struct ListChange {
   places @2 :List(UInt32);
 }
 
-struct SnapshotChange {
-  base @0 :UInt64;
+struct SnapshotChange $message {
+  base @0 :UInt64 $shown;
   now @1 :ClusterSnapshot;
   lists @2 :List(ListChange);
 }
@@ -1625,15 +1641,15 @@ struct SourcePosition {
 }
 
 struct FrameHeader {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
-  n @2 :UInt64;
-  batch @3 :UInt64;
-  part @4 :UInt32;
-  parts @5 :UInt32;
-  firstOffset @6 :UInt64;
-  lastOffset @7 :UInt64;
-  records @8 :UInt32;
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  n @2 :UInt64 $shown;
+  batch @3 :UInt64 $shown;
+  part @4 :UInt32 $shown;
+  parts @5 :UInt32 $shown;
+  firstOffset @6 :UInt64 $shown;
+  lastOffset @7 :UInt64 $shown;
+  records @8 :UInt32 $shown;
   sourceAfter @9 :SourcePosition;
   wallMs @10 :Int64;
   dueAt @11 :Int64;
@@ -1641,16 +1657,16 @@ struct FrameHeader {
   timers @13 :UInt32;
 }
 
-struct Frame {
-  header @0 :FrameHeader;
+struct Frame $message {
+  header @0 :FrameHeader $shown;
   records @1 :Data;
 }
 
-struct CheckpointData {
-  shard @0 :UInt32;
-  epoch @1 :UInt64;
-  n @2 :UInt64;
-  kind @3 :UInt8;
+struct CheckpointData $message {
+  shard @0 :UInt32 $shown;
+  epoch @1 :UInt64 $shown;
+  n @2 :UInt64 $shown;
+  kind @3 :UInt8 $shown;
   state @4 :Data;
   outputs @5 :Data;
 }
@@ -1668,16 +1684,16 @@ struct OperatorText {
   texts @3 :List(Text);
 }
 
-struct StreamSchema {
-  source @0 :Text;
+struct StreamSchema $message {
+  source @0 :Text $shown;
   pattern @1 :Text;
   keyField @2 :Text;
   timeField @3 :Text;
   typeField @4 :Text;
   valueField @5 :Text;
   recordBytesMax @6 :UInt64;
-  version @7 :UInt32;
   aggregates @8 :Text;
+  version @7 :UInt32 $version(3);
   where @9 :Text;
   lets @10 :List(Text);
   operators @11 :List(OperatorText);
@@ -1688,90 +1704,90 @@ struct StreamSchema {
 # model/raft.h
 
 struct LogPlace {
-  index @0 :UInt64;
-  term @1 :UInt64;
+  index @0 :UInt64 $shown;
+  term @1 :UInt64 $shown;
 }
 
 struct RaftMembers {
-  voters @0 :List(UInt32);
-  learners @1 :List(UInt32);
+  voters @0 :List(UInt32) $shown;
+  learners @1 :List(UInt32) $shown;
 }
 
-struct RaftEntry {
-  place @0 :LogPlace;
-  what :union {
-    nothing @1 :Void;
-    command @2 :Data;
+struct RaftEntry $message {
+  place @0 :LogPlace $shown;
+  what :union $variant("RaftContent") $shown {
+    nothing @1 :Void $alternative("NoCommand");
+    command @2 :Data $alternative("SharedBytes");
     members @3 :RaftMembers;
   }
 }
 
 struct VoteAsked {
-  trial @0 :Bool;
-  forTerm @1 :UInt64;
-  last @2 :LogPlace;
-  handover @3 :Bool;
+  trial @0 :Bool $shown;
+  forTerm @1 :UInt64 $shown;
+  last @2 :LogPlace $shown;
+  handover @3 :Bool $shown;
 }
 
 struct VoteAnswered {
-  trial @0 :Bool;
-  forTerm @1 :UInt64;
-  granted @2 :Bool;
+  trial @0 :Bool $shown;
+  forTerm @1 :UInt64 $shown;
+  granted @2 :Bool $shown;
 }
 
 struct EntriesSent {
-  number @0 :UInt64;
-  before @1 :LogPlace;
-  entries @2 :List(RaftEntry);
-  commit @3 :UInt64;
+  number @0 :UInt64 $shown;
+  before @1 :LogPlace $shown;
+  entries @2 :List(RaftEntry) $shown;
+  commit @3 :UInt64 $shown;
 }
 
 struct EntriesAnswered {
-  number @0 :UInt64;
-  taken @1 :Bool;
-  match @2 :UInt64;
-  retry @3 :LogPlace;
+  number @0 :UInt64 $shown;
+  taken @1 :Bool $shown;
+  match @2 :UInt64 $shown;
+  retry @3 :LogPlace $shown;
 }
 
 struct SnapshotPart {
-  number @0 :UInt64;
-  last @1 :LogPlace;
-  members @2 :RaftMembers;
-  position @3 :UInt64;
+  number @0 :UInt64 $shown;
+  last @1 :LogPlace $shown;
+  members @2 :RaftMembers $shown;
+  position @3 :UInt64 $shown;
   data @4 :Data;
-  end @5 :Bool;
+  end @5 :Bool $shown;
 }
 
 struct SnapshotAnswered {
-  number @0 :UInt64;
-  last @1 :LogPlace;
-  position @2 :UInt64;
+  number @0 :UInt64 $shown;
+  last @1 :LogPlace $shown;
+  position @2 :UInt64 $shown;
 }
 
-struct RaftMessage {
-  from @0 :UInt32;
-  to @1 :UInt32;
-  term @2 :UInt64;
-  body :union {
+struct RaftMessage $message {
+  from @0 :UInt32 $shown;
+  to @1 :UInt32 $shown;
+  term @2 :UInt64 $shown;
+  body :union $variant("RaftBody") $shown {
     voteAsked @3 :VoteAsked;
     voteAnswered @4 :VoteAnswered;
     entriesSent @5 :EntriesSent;
     entriesAnswered @6 :EntriesAnswered;
     snapshotPart @7 :SnapshotPart;
     snapshotAnswered @8 :SnapshotAnswered;
-    standNow @9 :Void;
+    standNow @9 :Void $alternative("StandNow");
   }
 }
 
-struct RaftVote {
-  term @0 :UInt64;
-  given @1 :Bool;
-  to @2 :UInt32;
+struct RaftVote $message {
+  term @0 :UInt64 $shown;
+  given @1 :Bool $shown;
+  to @2 :UInt32 $shown;
 }
 
-struct RaftBase {
-  last @0 :LogPlace;
-  members @1 :RaftMembers;
+struct RaftBase $message {
+  last @0 :LogPlace $shown;
+  members @1 :RaftMembers $shown;
 }
 
 # model/cluster.h, machine_snapshot.h
@@ -1821,7 +1837,7 @@ struct GenerationChange {
   sinkStream @3 :UInt64;
 }
 
-struct Roster {
+struct Roster $message {
   cluster @0 :UInt64;
   version @1 :UInt64;
   machines @2 :List(Machine);
@@ -1938,13 +1954,13 @@ struct GenerationAsked {
 
 struct RosterAsked {
   id @0 :UInt64;
-  wish :union {
-    join @1 :Machine;
-    leave @2 :Text;
+  wish :union $variant("RosterWish") {
+    join @1 :Machine $alternative("JoinAsked.machine");
+    leave @2 :Text $alternative("LeaveAsked.name");
     invite @3 :InviteAsked;
-    settings @4 :Data;
+    settings @4 :Data $alternative("SettingsAsked.settings");
     generation @7 :GenerationAsked;
-    client @8 :ClientInvitation;
+    client @8 :ClientInvitation $alternative("ClientAsked.client");
   }
   dataFormat @5 :UInt32;
   supportsPartitions @6 :Bool;
@@ -1952,11 +1968,11 @@ struct RosterAsked {
 
 struct RosterAnswered {
   id @0 :UInt64;
-  failure @1 :Text;
+  failure @1 :Text $failure;
   failureCode @2 :UInt8;
-  roster @3 :Roster;
   failureReason @4 :UInt8;
   failureAdviceBytes @5 :UInt32;
+  roster @3 :Roster;
 }
 
 struct PartitionSnapshot {
@@ -1986,8 +2002,8 @@ struct PartitionSnapshot {
 }
 
 struct MovePartitionCommand {
-  partition @0 :UInt32;
-  machine @1 :Text;
+  partition @0 :UInt32 $shown;
+  machine @1 :Text $shown;
 }
 
 struct PartitionGuest {
@@ -2010,7 +2026,7 @@ struct PartitionAssignment {
   isBalanced @8 :Bool;
 }
 
-struct PartitionTable {
+struct PartitionTable $message {
   version @0 :UInt64;
   rows @1 :List(PartitionAssignment);
   cordoned @2 :List(Text);
@@ -2115,8 +2131,8 @@ struct HandOver {
   epoch @0 :UInt64;
 }
 
-struct PartitionMessage {
-  body :union {
+struct PartitionMessage $message {
+  body :union $variant("PartitionBody") {
     report @0 :AgentReport;
     update @1 :TableUpdate;
     relayed @2 :Relayed;
@@ -2127,10 +2143,10 @@ struct PartitionMessage {
   }
 }
 
-struct MachineMessage {
+struct MachineMessage $message {
   protocol @0 :UInt32;
   cluster @1 :UInt64;
-  body :union {
+  body :union $variant("MachineBody") {
     hello @2 :Hello;
     welcome @3 :Welcome;
     carried @4 :Carried;

@@ -5,7 +5,7 @@
 // Pure.
 #include "engine/common/base/byte_writer.h"
 #include "engine/common/base/result.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 
 #include <functional>
 

@@ -3,7 +3,7 @@
 // gives the bytes. Flat for the same reason as the records of a frame.
 #include "engine/common/base/byte_writer.h"
 #include "engine/common/base/result.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/output.h"
 
 #include <cstdint>
 #include <vector>

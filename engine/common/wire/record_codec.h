@@ -3,7 +3,7 @@
 // cluster uses until all its machines read format 3 (column_codec.h). FORMAT.md gives the bytes.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <cstddef>
 #include <cstdint>

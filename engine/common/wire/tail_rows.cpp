@@ -1,7 +1,7 @@
 #include "engine/common/wire/tail_rows.h"
 
-#include "engine/common/model/output_layout.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/rows/output_layout.h"
 #include "engine/common/wire/output_codec.h"
 #include "engine/common/wire/record_codec.h"
 

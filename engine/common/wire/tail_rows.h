@@ -1,8 +1,8 @@
 #pragma once
 // Turns packed records and output rows into the rows of a Tail. Pure.
 #include "engine/common/model/command.h"
-#include "engine/common/model/output.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/output.h"
+#include "engine/common/model/rows/record.h"
 
 #include <vector>
 

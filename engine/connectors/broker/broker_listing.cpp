@@ -1,7 +1,7 @@
 #include "engine/connectors/broker/broker_listing.h"
 
-#include "engine/connectors/broker/kafka_client.h"
-#include "engine/connectors/broker/nats_client.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
+#include "engine/connectors/broker/nats/nats_client.h"
 
 #include <span>
 

@@ -1,8 +1,8 @@
 #include "engine/connectors/broker/broker_sizes.h"
 
 #include "engine/connectors/broker/feed_options.h"
-#include "engine/connectors/broker/kafka_client.h"
-#include "engine/connectors/broker/nats_client.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
+#include "engine/connectors/broker/nats/nats_client.h"
 
 #include <algorithm>
 #include <span>

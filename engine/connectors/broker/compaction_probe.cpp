@@ -1,6 +1,6 @@
 #include "engine/connectors/broker/compaction_probe.h"
 
-#include "engine/connectors/broker/kafka_admin.h"
+#include "engine/connectors/broker/kafka/kafka_admin.h"
 
 #include <nlohmann/json.hpp>
 #include <utility>

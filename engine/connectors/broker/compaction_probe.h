@@ -3,7 +3,7 @@
 // between offsets does not tell, because transaction markers and aborted messages leave gaps too.
 // The probe therefore reads the range uncommitted and counts records of every kind.
 #include "engine/connectors/broker/cursor_core.h"
-#include "engine/connectors/broker/kafka_client.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
 
 namespace foreshard {
 

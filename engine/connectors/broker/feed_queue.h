@@ -4,7 +4,7 @@
 #include "engine/common/base/time.h"
 #include "engine/connectors/broker/cursor_core.h"
 #include "engine/connectors/broker/retention_policy.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <condition_variable>
 #include <deque>

@@ -1,8 +1,8 @@
 #include "engine/connectors/broker/feed_runner.h"
 
 #include "engine/common/env/real/helper_thread.h"
-#include "engine/common/model/job.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/common/model/job/job.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/connectors/format/row_shaper.h"
 
 #include <algorithm>

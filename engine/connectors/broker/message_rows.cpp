@@ -3,7 +3,7 @@
 #include "engine/common/base/crc32c.h"
 #include "engine/common/base/hex.h"
 #include "engine/connectors/encoding/json_output.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/row_shaper.h"

@@ -3,7 +3,7 @@
 // in front of it those fields of the message that are asked for (FORMAT.md). Pure.
 #include "engine/common/base/bytes.h"
 #include "engine/connectors/broker/feed_options.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,6 +1,6 @@
 #pragma once
 // The addresses of --replica and --checkpoints, whose options shape the streams and topics that the
-// engine creates (docs/operating/broker.md). Pure.
+// engine creates (docs/appendix/broker.md). Pure.
 #include "engine/connectors/broker/broker_address.h"
 
 namespace foreshard {

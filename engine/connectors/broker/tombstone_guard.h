@@ -4,7 +4,7 @@
 // deleted row forever. The guard stores when each partition was last caught up. If that is too long
 // ago and unread records have been compacted, the guard reports a loss. On the feed's thread.
 #include "engine/connectors/broker/compaction_probe.h"
-#include "engine/connectors/broker/kafka_retention.h"
+#include "engine/connectors/broker/kafka/kafka_retention.h"
 
 namespace foreshard {
 

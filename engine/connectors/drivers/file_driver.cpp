@@ -1,13 +1,13 @@
 // Text files.
-#include "engine/common/env/real/lock_probe.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/env/real/posix_file_tree.h"
+#include "engine/common/env/real/files/lock_probe.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/env/real/files/posix_file_tree.h"
 #include "engine/common/env/real/worker_pool.h"
 #include "engine/connectors/drivers/all_drivers.h"
 #include "engine/connectors/drivers/parameters.h"
 #include "engine/connectors/sink/file_target.h"
 #include "engine/connectors/sink/real/file_publisher.h"
-#include "engine/connectors/source/file_names.h"
+#include "engine/connectors/source/files/file_names.h"
 
 #include <algorithm>
 #include <system_error>

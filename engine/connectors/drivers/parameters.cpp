@@ -1,7 +1,7 @@
 #include "engine/connectors/drivers/parameters.h"
 
 #include "engine/common/model/byte_size.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/sink/file_target.h"
 

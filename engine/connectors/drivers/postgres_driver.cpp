@@ -5,6 +5,7 @@
 #include "engine/connectors/drivers/parameters.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/connectors/postgres/postgres_source.h"
+#include "engine/connectors/postgres/publication.h"
 #include "engine/connectors/postgres/table_address.h"
 #include "engine/connectors/postgres/table_queries.h"
 #include "engine/connectors/sink/real/postgres_connection.h"
@@ -114,7 +115,12 @@ ConnectorDriver postgresCdcDriver()
 {
     ConnectorDriver driver;
     driver.source.test = [](const std::string& uri) -> Result<SourceSample> {
-        FS_TRY_STATUS(cdc::describeTableAt(uri));
+        FS_TRY(const cdc::DatabaseTable table, cdc::describeTableAt(uri));
+        FS_TRY(const cdc::TableAddress address, cdc::TableAddress::parse(uri));
+        if (address.options.publication.empty()) return SourceSample{};
+        cdc::Session session;
+        FS_TRY_STATUS(session.open(address.server));
+        FS_TRY_STATUS(cdc::checkPublished(session, address.options.publication, table));
         return SourceSample{};
     };
     driver.source.check = [](const std::string& uri) -> Status {

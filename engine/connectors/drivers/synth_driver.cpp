@@ -1,5 +1,5 @@
 // The generator of synthetic records.
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/connectors/drivers/all_drivers.h"
 #include "engine/connectors/drivers/connection_tests.h"
 #include "engine/connectors/source/shop_stream.h"

@@ -3,7 +3,7 @@
 // evaluates the expressions and the single rows that the column program does not cover, so the
 // results are always those of Expression. For one thread at a time; a copy is for another one.
 #include "engine/common/base/byte_arena.h"
-#include "engine/common/model/text_column.h"
+#include "engine/common/model/rows/text_column.h"
 #include "engine/connectors/expression/expression.h"
 
 #include <cstdint>

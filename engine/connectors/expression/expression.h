@@ -3,7 +3,7 @@
 // database without tables, whose authorizer denies all but a list of functions. For one thread at a
 // time; a copy is for another one.
 #include "engine/connectors/expression/statement.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <memory>
 #include <optional>

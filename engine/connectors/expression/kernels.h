@@ -1,6 +1,6 @@
 #pragma once
 // The kernels of column programs. Their inputs are in the order of the SQL arguments.
-#include "engine/common/model/text_column.h"
+#include "engine/common/model/rows/text_column.h"
 #include "engine/connectors/expression/kernel.h"
 #include "engine/connectors/expression/statement.h"
 

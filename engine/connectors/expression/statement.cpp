@@ -1,6 +1,6 @@
 #include "engine/connectors/expression/statement.h"
 
-#include "engine/common/model/aggregates.h"
+#include "engine/common/model/job/aggregates.h"
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 // time, type and the job's fields, one column at a time. It accepts or filters a row only where
 // the row parser would do the same; every doubtful row becomes kSlow. For one thread at a time; a
 // copy is for another one. Pure.
-#include "engine/common/model/record_columns.h"
+#include "engine/common/model/rows/record_columns.h"
 #include "engine/connectors/expression/column_expression.h"
 #include "engine/connectors/format/computed_time.h"
 #include "engine/connectors/format/field_forms.h"

@@ -2,8 +2,8 @@
 // ComputedTime gives the event times of a SQL table whose time is not simply one of its fields. The
 // parsers need it because sources are merged by time. For any number of threads.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
-#include "engine/common/model/text_column.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/common/model/rows/text_column.h"
 
 #include <memory>
 #include <span>

@@ -1,7 +1,7 @@
 #pragma once
 // What the column types of a SQL table mean for a format whose binary values may be strings. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 namespace foreshard {
 

@@ -2,7 +2,7 @@
 
 #include "engine/connectors/format/field_values.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/common/model/time_zone.h"
+#include "engine/common/model/job/time_zone.h"
 
 #include <algorithm>
 #include <cctz/time_zone.h>

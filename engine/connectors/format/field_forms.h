@@ -2,7 +2,7 @@
 // Numbers, times and missing values as a dialect writes them. A zone's rules are read from the
 // system's database when it is made; after that it is pure, and for any number of threads.
 #include "engine/connectors/expression/statement.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/connectors/format/parsed_batch.h"
 
 #include <memory>

@@ -1,6 +1,6 @@
 #include "engine/connectors/format/field_values.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 #pragma once
 // Numbers and times as they stand in records. Pure; independent of locale and time zone settings.
 #include "engine/common/base/bytes.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "engine/connectors/format/form_detection.h"
 
-#include "engine/connectors/format/csv_syntax.h"
+#include "engine/connectors/format/csv/csv_syntax.h"
 #include "engine/connectors/format/field_forms.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/record_parser.h"

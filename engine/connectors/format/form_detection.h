@@ -2,8 +2,8 @@
 // Works out from the first rows of a CSV file how its numbers and dates are written, and from
 // those of a JSON file how its dates are. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
-#include "engine/connectors/format/csv_header.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/connectors/format/csv/csv_header.h"
 
 #include <string>
 #include <vector>

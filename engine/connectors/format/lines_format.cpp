@@ -1,7 +1,7 @@
 // Free text lines. With a pattern (RE2, found anywhere in the line, bytes taken as Latin-1 so that
 // any byte may come) the named groups are the fields; without one the whole line, its end left
 // off, is the key and the value is 1. A value "-" counts as 0: Apache's logs write no bytes so.
-#include "engine/connectors/format/csv_header.h"
+#include "engine/connectors/format/csv/csv_header.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/connectors/format/record_format.h"

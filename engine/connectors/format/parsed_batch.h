@@ -3,8 +3,8 @@
 #include "engine/common/base/byte_arena.h"
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/time.h"
-#include "engine/common/model/record.h"
-#include "engine/common/model/record_columns.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/common/model/rows/record_columns.h"
 
 #include <algorithm>
 #include <array>

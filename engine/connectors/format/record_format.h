@@ -4,7 +4,7 @@
 #include "engine/common/base/result.h"
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/connectors/format/row_block.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <algorithm>
 #include <cstddef>

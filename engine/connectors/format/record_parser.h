@@ -11,14 +11,14 @@
 // whose quote never closes. LongRow first finds the end of such a row, and bounds its length.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/result.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/connectors/format/long_row.h"
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/connectors/format/reader_pool.h"
 #include "engine/connectors/format/record_format.h"
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/format/source_uri.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <cstddef>
 #include <cstdint>

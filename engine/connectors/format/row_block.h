@@ -2,8 +2,8 @@
 // RowBlock is a run of whole rows of a source, after they were cut and before their fields are
 // read. Pure.
 #include "engine/common/base/bytes.h"
-#include "engine/common/model/record.h"
-#include "engine/common/model/text_column.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/common/model/rows/text_column.h"
 #include "engine/connectors/format/row_scan.h"
 
 #include <cstddef>

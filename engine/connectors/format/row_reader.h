@@ -5,7 +5,7 @@
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/connectors/format/record_format.h"
 #include "engine/connectors/format/row_block.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <cstddef>
 #include <cstdint>

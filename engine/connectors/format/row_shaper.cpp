@@ -3,7 +3,7 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/table_fields.h"
 #include "engine/connectors/format/value_fields.h"
-#include "engine/common/model/job_rules.h"
+#include "engine/common/model/job/job_rules.h"
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 #include "engine/connectors/format/column_shaper.h"
 #include "engine/connectors/format/field_forms.h"
 #include "engine/connectors/format/parsed_batch.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 
 #include <optional>
 #include <string>

@@ -4,7 +4,7 @@
 // else they give the same value. They return no std::optional, which GCC passes through memory in
 // these loops. Pure.
 #include "engine/common/base/bytes.h"
-#include "engine/common/model/decimal.h"
+#include "engine/common/model/rows/decimal.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/connectors/format/field_values.h"
 

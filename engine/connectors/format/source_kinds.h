@@ -1,6 +1,6 @@
 #pragma once
 // Finds a kind of source among the sources of a stream. Pure.
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/connectors/format/source_uri.h"
 
 #include <optional>

@@ -1,7 +1,7 @@
 #include "engine/connectors/format/table_fields.h"
 
-#include "engine/common/model/job.h"
-#include "engine/common/model/job_traits.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/job/job_traits.h"
 
 #include <algorithm>
 

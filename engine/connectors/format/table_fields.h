@@ -2,7 +2,7 @@
 // The fields that a pipeline reads from one of its tables. Field i is the record's text i, so all
 // tables share the same text columns. They are stored in OperatorText::texts as "TABLE:KIND:NAME".
 // Pure.
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <optional>
 

@@ -5,8 +5,8 @@
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/connectors/format/row_shaper.h"
 #include "engine/connectors/format/table_fields.h"
-#include "engine/common/model/aggregates.h"
-#include "engine/common/model/more_values.h"
+#include "engine/common/model/job/aggregates.h"
+#include "engine/common/model/rows/more_values.h"
 
 #include <cstddef>
 #include <limits>

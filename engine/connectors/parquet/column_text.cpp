@@ -1,12 +1,12 @@
 #include "engine/connectors/parquet/column_text.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/connectors/encoding/json_output.h"
 #include "engine/connectors/encoding/logical_values.h"
 #include "engine/connectors/format/field_values.h"
-#include "engine/connectors/format/json_scan.h"
+#include "engine/connectors/format/json/json_scan.h"
 #include "engine/connectors/format/utf8.h"
 
 #include <bit>

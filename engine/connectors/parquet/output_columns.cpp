@@ -3,7 +3,7 @@
 #include "engine/common/base/hex.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/wire/output_codec.h"
-#include "engine/connectors/format/csv_header.h"
+#include "engine/connectors/format/csv/csv_header.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/utf8.h"

@@ -1,8 +1,8 @@
 #pragma once
 // OutputColumns collects the rows of a sink as Parquet columns, by partition folder. Pure.
 #include "engine/common/base/byte_arena.h"
-#include "engine/common/model/cell.h"
-#include "engine/common/model/output_layout.h"
+#include "engine/common/model/rows/cell.h"
+#include "engine/common/model/rows/output_layout.h"
 #include "engine/connectors/parquet/parquet_library.h"
 
 #include <map>

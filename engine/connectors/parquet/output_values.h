@@ -1,8 +1,8 @@
 #pragma once
 // Converts the cells of a sink's rows to the values of Parquet columns. Pure.
 #include "engine/common/base/byte_arena.h"
-#include "engine/common/model/cell.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/rows/cell.h"
 #include "engine/connectors/parquet/parquet_library.h"
 
 #include <array>

@@ -1,10 +1,10 @@
 #include "engine/connectors/parquet/parquet_address.h"
 
-#include "engine/common/env/real/posix_file_tree.h"
+#include "engine/common/env/real/files/posix_file_tree.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/repository/s3_address.h"
 #include "engine/connectors/repository/s3_signature.h"
-#include "engine/connectors/source/file_names.h"
+#include "engine/connectors/source/files/file_names.h"
 #include "engine/connectors/source/table_formats.h"
 
 #include <algorithm>

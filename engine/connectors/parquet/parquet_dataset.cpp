@@ -1,7 +1,7 @@
 #include "engine/connectors/parquet/parquet_dataset.h"
 
 #include "engine/common/model/plain_text.h"
-#include "engine/connectors/format/csv_header.h"
+#include "engine/connectors/format/csv/csv_header.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/nearest_name.h"
 

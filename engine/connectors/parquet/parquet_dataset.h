@@ -3,7 +3,7 @@
 // open, and checks each against its mark (FORMAT.md). Calls block. One thread at a time.
 #include "engine/connectors/parquet/parquet_address.h"
 #include "engine/connectors/parquet/parquet_file.h"
-#include "engine/connectors/source/file_ledger.h"
+#include "engine/connectors/source/files/file_ledger.h"
 
 namespace foreshard {
 

@@ -2,7 +2,7 @@
 
 #include "engine/common/base/crc32c.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/connectors/format/csv_header.h"
+#include "engine/connectors/format/csv/csv_header.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/utf8.h"
 #include "engine/connectors/parquet/column_text.h"

@@ -2,7 +2,7 @@
 // The interface of libforeshard_parquet.so, which wraps Apache Arrow. The module links to nothing
 // of the program, so its functions report a failure by setting `error`.
 #include "engine/common/base/result.h"
-#include "engine/common/model/text_column.h"
+#include "engine/common/model/rows/text_column.h"
 
 #include <atomic>
 #include <functional>

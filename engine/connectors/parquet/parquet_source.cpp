@@ -5,9 +5,9 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/parquet/parquet_dataset.h"
 #include "engine/connectors/parquet/parquet_records.h"
-#include "engine/connectors/source/file_merge.h"
-#include "engine/connectors/source/file_set_source.h"
-#include "engine/connectors/source/joined_files.h"
+#include "engine/connectors/source/files/file_merge.h"
+#include "engine/connectors/source/files/file_set_source.h"
+#include "engine/connectors/source/files/joined_files.h"
 
 #include <deque>
 

@@ -4,7 +4,7 @@
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/connectors/sink/stream_description.h"
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 
 #include <algorithm>
 #include <charconv>

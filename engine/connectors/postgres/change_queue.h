@@ -2,7 +2,7 @@
 // ChangeQueue is all that the edge and the thread that reads a database share.
 #include "engine/common/base/log.h"
 #include "engine/common/base/time.h"
-#include "engine/common/model/source_snapshot.h"
+#include "engine/common/model/status/source_snapshot.h"
 #include "engine/connectors/postgres/stream_position.h"
 
 #include <condition_variable>

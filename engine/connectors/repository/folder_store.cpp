@@ -1,6 +1,6 @@
 #include "engine/connectors/repository/folder_store.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/posix_io.h"
 
 #include <cerrno>

@@ -1,4 +1,4 @@
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/connectors/repository/file_storage.h"

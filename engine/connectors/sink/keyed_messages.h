@@ -1,7 +1,7 @@
 #pragma once
 // The Kafka messages for a batch of outputs; see FORMAT.md. Pure.
-#include "engine/common/model/output.h"
-#include "engine/common/model/output_layout.h"
+#include "engine/common/model/rows/output.h"
+#include "engine/common/model/rows/output_layout.h"
 
 namespace foreshard {
 

@@ -1,8 +1,8 @@
 #include "engine/connectors/sink/pipeline_table.h"
 
 #include "engine/common/base/hex.h"
-#include "engine/common/model/key_hash.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/common/wire/output_codec.h"
 #include "engine/connectors/sink/keyed_messages.h"

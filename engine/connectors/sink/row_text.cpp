@@ -2,7 +2,7 @@
 
 #include "engine/common/base/byte_scan.h"
 #include "engine/common/base/crc32c.h"
-#include "engine/common/model/output_layout.h"
+#include "engine/common/model/rows/output_layout.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/spreadsheet_text.h"
 #include "engine/common/wire/output_codec.h"

@@ -4,7 +4,7 @@
 // in it is seen. The plain formats have only the columns. FORMAT.md shows all forms. Pure.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/result.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/output.h"
 
 #include <cstddef>
 #include <cstdint>

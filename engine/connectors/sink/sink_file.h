@@ -10,7 +10,7 @@
 // more, and the progress file tells the next start to cut off what was not made durable.
 #include "engine/common/env/durable_appender.h"
 #include "engine/common/env/env.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/output.h"
 #include "engine/connectors/sink/row_text.h"
 
 #include <functional>

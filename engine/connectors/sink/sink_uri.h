@@ -3,7 +3,7 @@
 #include "engine/common/base/result.h"
 #include "engine/common/model/connectors/connector.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/output.h"
 
 #include <map>
 #include <string>

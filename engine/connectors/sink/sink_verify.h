@@ -3,7 +3,7 @@
 // whole and in order, does FILE.progress speak of this file? Changes nothing, and takes no lock.
 #include "engine/common/base/work_count.h"
 #include "engine/common/env/env.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/output.h"
 
 #include <string>
 #include <vector>

@@ -1,6 +1,6 @@
 #include "engine/connectors/sink/sql_tables.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/sink/pipeline_table.h"
 #include "engine/connectors/sink/sql_values.h"

@@ -2,8 +2,8 @@
 // SqlTables says which tables the outputs of a stream make, and the statements that bring rows into
 // them. The outcome does not depend on the order in which shards deliver. FORMAT.md shows the
 // tables. Pure.
-#include "engine/common/model/output.h"
-#include "engine/common/model/output_layout.h"
+#include "engine/common/model/rows/output.h"
+#include "engine/common/model/rows/output_layout.h"
 
 #include <array>
 #include <chrono>

@@ -1,8 +1,8 @@
 #include "engine/connectors/sink/sql_values.h"
 
 #include "engine/common/base/overloaded.h"
-#include "engine/common/model/key_hash.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/rows/key_hash.h"
 
 #include <algorithm>
 #include <cctype>

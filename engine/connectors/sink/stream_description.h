@@ -1,7 +1,7 @@
 #pragma once
 // What an engine tells its sink ahead of any row. Packed form: FORMAT.md. Pure.
-#include "engine/common/model/output.h"
-#include "engine/common/model/output_layout.h"
+#include "engine/common/model/rows/output.h"
+#include "engine/common/model/rows/output_layout.h"
 
 #include <map>
 #include <optional>

@@ -1,14 +1,14 @@
 fs_add_module(engine_source
     SOURCES
-        file_census.cpp
-        file_ledger.cpp
-        file_merge.cpp
-        file_names.cpp
-        file_reader.cpp
-        file_set_source.cpp
+        files/file_census.cpp
+        files/file_ledger.cpp
+        files/file_merge.cpp
+        files/file_names.cpp
+        files/file_reader.cpp
+        files/file_set_source.cpp
         input_time.cpp
         interleaved_source.cpp
-        joined_files.cpp
+        files/joined_files.cpp
         merge_queue.cpp
         merged_source.cpp
         pipe_resume.cpp
@@ -21,7 +21,7 @@ fs_add_module(engine_source
         shop_stream.cpp
         source.cpp
         source_cursors.cpp
-        source_file.cpp
+        files/source_file.cpp
         source_fingerprint.cpp
         source_lane.cpp
         synth.cpp

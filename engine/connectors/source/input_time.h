@@ -1,7 +1,7 @@
 #pragma once
 // What sources and the edge tell each other about event time. An input is a partition, a stream or
-// a file of one source. docs/reference/operators/event_time.md states the rules. Pure.
-#include "engine/common/model/event_time.h"
+// a file of one source. docs/appendix/flag-jobs/event_time.md states the rules. Pure.
+#include "engine/common/model/job/event_time.h"
 
 #include <bitset>
 #include <vector>

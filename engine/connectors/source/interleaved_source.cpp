@@ -1,9 +1,9 @@
 #include "engine/connectors/source/interleaved_source.h"
 
-#include "engine/common/model/job_rules.h"
-#include "engine/common/model/record_gather.h"
+#include "engine/common/model/job/job_rules.h"
+#include "engine/common/model/rows/record_gather.h"
 #include "engine/connectors/format/row_reader.h"
-#include "engine/connectors/source/file_set_source.h"
+#include "engine/connectors/source/files/file_set_source.h"
 #include "engine/connectors/source/pacer.h"
 #include "engine/connectors/source/push_queue.h"
 #include "engine/connectors/source/source_lane.h"

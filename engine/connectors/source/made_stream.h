@@ -5,7 +5,7 @@
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/time.h"
 #include "engine/connectors/format/parsed_batch.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <algorithm>
 #include <charconv>

@@ -7,7 +7,7 @@
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/time.h"
 #include "engine/common/model/message.h"
-#include "engine/common/model/source_snapshot.h"
+#include "engine/common/model/status/source_snapshot.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -2,7 +2,7 @@
 
 #include "engine/common/base/mutant.h"
 #include "engine/connectors/format/source_uri.h"
-#include "engine/connectors/source/file_set_source.h"
+#include "engine/connectors/source/files/file_set_source.h"
 #include "engine/connectors/source/interleaved_source.h"
 #include "engine/connectors/source/merged_source.h"
 #include "engine/connectors/source/push_queue.h"

@@ -7,8 +7,8 @@
 #include "engine/common/base/time.h"
 #include "engine/common/env/env.h"
 #include "engine/connectors/format/parsed_batch.h"
-#include "engine/common/model/record.h"
-#include "engine/common/model/source_snapshot.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/common/model/status/source_snapshot.h"
 #include "engine/connectors/source/input_time.h"
 #include "engine/connectors/source/source_fingerprint.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 // The positions of several sources in one cursor; see FORMAT.md. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 namespace foreshard {
 

@@ -1,6 +1,6 @@
 #include "engine/connectors/source/source_fingerprint.h"
 
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 #include "engine/common/wire/little_endian.h"
 
 #include <algorithm>

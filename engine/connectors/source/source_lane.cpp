@@ -1,10 +1,10 @@
 #include "engine/connectors/source/source_lane.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/format/table_fields.h"
-#include "engine/connectors/source/file_ledger.h"
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/file_ledger.h"
+#include "engine/connectors/source/files/source_file.h"
 
 namespace foreshard {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Recognises folders in which a log decides which files count: Delta Lake, Iceberg, Hudi, and the
 // output of Spark's streaming file sink. Reading all files of such a folder gives wrong rows.
-#include "engine/connectors/source/file_names.h"
+#include "engine/connectors/source/files/file_names.h"
 
 #include <functional>
 #include <set>

@@ -1,8 +1,8 @@
 #include "engine/connectors/source/time_check.h"
 
-#include "engine/common/model/job.h"
-#include "engine/common/model/job_rules.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/job/job_rules.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/format/table_fields.h"
 

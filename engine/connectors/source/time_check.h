@@ -1,7 +1,7 @@
 #pragma once
 // TimeCheck decides the event times that depend on the neighbouring rows of one input: a file, a
 // partition or a pipe. It rejects a time far in the future, and places a local time of the repeated
-// daylight-saving hour. docs/reference/operators/event_time.md states the rules. Pure.
+// daylight-saving hour. docs/appendix/flag-jobs/event_time.md states the rules. Pure.
 #include "engine/common/base/result.h"
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/connectors/source/shares/input_trace.h"

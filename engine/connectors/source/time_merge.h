@@ -2,7 +2,7 @@
 // TimeMerge interleaves several inputs by event time: the next record is from the input whose next
 // time is the earliest, or whose rank is the lowest. Each input keeps its own order. The inputs
 // share one memory budget. One thread at a time uses it.
-#include "engine/common/model/record_gather.h"
+#include "engine/common/model/rows/record_gather.h"
 #include "engine/connectors/source/merge_queue.h"
 #include "engine/connectors/source/row_origins.h"
 

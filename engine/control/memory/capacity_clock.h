@@ -1,7 +1,7 @@
 #pragma once
 // The clock of the load history and of capacity control: the wall clock, or a faster one with its
 // own start, for replays. Pure.
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/model/scaling/offered_load.h"
 #include "engine/control/memory/blob_store.h"
 

@@ -1,5 +1,6 @@
 #include "engine/control/memory/load_archive.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/control/view/command_reply.h"
 
 #include <algorithm>
@@ -122,8 +123,7 @@ Status LoadArchive::checkSeed(const EngineLife& life, const Command& command) co
     if (command.expectVersion != 0 && command.expectVersion != state_.assignment.version)
         return Error{Errc::kStale, "the shard map has changed: review the change and try again"};
     if (blobs_.mayWrite()) return {};
-    return Error{Errc::kBusy,
-                 "the cluster still writes data format 2: upgrade every machine first"};
+    return errorOf(ErrorReason::kUpgradePending);
 }
 
 void LoadArchive::seed(const std::string& from, const Command& command, Effects& effects)

@@ -2,11 +2,11 @@
 
 #include "engine/common/model/scaling/release_command.h"
 #include "engine/control/plans/shard_pins.h"
-#include "engine/common/model/job_traits.h"
+#include "engine/common/model/job/job_traits.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/storage/control_log/unsettled.h"
 #include "engine/control/plans/plan_commands.h"
-#include "engine/common/model/hottest_key.h"
+#include "engine/common/model/status/hottest_key.h"
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>

@@ -1,12 +1,13 @@
 #include "engine/control/plans/plan_commands.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/model/scaling/release_command.h"
 #include "engine/common/base/overloaded.h"
-#include "engine/common/model/job_traits.h"
+#include "engine/common/model/job/job_traits.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/control/plans/undo.h"
-#include "engine/common/model/hottest_key.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/status/hottest_key.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>
@@ -141,19 +142,16 @@ std::optional<Result<PlanCommands::Outcome>> PlanCommands::take(Instant now, con
 Status PlanCommands::knownNode(NodeId node) const
 {
     if (node.value < view_.assignment.nodes) return {};
-    return Error{Errc::kNotFound, nameOf(node) + ": no such node: use 0 to "
-                                      + std::to_string(view_.assignment.nodes - 1)};
+    return errorOf(ErrorReason::kNodeOutOfRange, {node.value, view_.assignment.nodes - 1});
 }
 
 Status PlanCommands::mayGet(NodeId node) const
 {
     FS_TRY_STATUS(knownNode(node));
     if (view_.nodes.of(node).draining)
-        return Error{Errc::kUnavailable, nameOf(node) + " is leaving: choose another node"};
+        return errorOf(ErrorReason::kNodeLeaving, {node.value});
     if (!ownership_.placement().isGone(node)) return {};
-    return Error{Errc::kUnavailable, nameOf(node)
-                                         + " is down: its machine is stopped or unreachable: "
-                                           "wait until it recovers, or choose another node"};
+    return errorOf(ErrorReason::kNodeDown, {node.value});
 }
 
 Status PlanCommands::movable(const MoveCommand& move) const
@@ -162,14 +160,11 @@ Status PlanCommands::movable(const MoveCommand& move) const
     for (const ShardId id : move.shards) {
         const ShardAssignment* owner = view_.owner(id);
         if (owner == nullptr)
-            return Error{Errc::kNotFound, nameOf(id) + ": no such shard: see `shards`"};
+            return errorOf(ErrorReason::kNoSuchShard, {id.value});
         const bool free = ownership_.activeMove(id) == nullptr && !view_.settingBack.contains(id)
                           && isSettled(view_.state, *owner);
         if (free) continue;
-        return Error{
-            Errc::kBusy,
-            nameOf(id)
-                + " is already being moved, restored, split or merged: wait until that finishes"};
+        return errorOf(ErrorReason::kShardBusy, {id.value});
     }
     return {};
 }
@@ -350,9 +345,7 @@ Status PlanCommands::nothingComesTo(NodeId node) const
         });
     });
     if (!moves && !planned) return {};
-    return Error{Errc::kBusy,
-                 "drain " + nameOf(node)
-                     + ": shards are moving to it: wait until that finishes, or cancel it"};
+    return errorOf(ErrorReason::kNodeReceiving, {node.value});
 }
 
 Result<PlanCommands::Outcome> PlanCommands::drain(NodeId node) const
@@ -389,10 +382,9 @@ Result<PlanCommands::Outcome> PlanCommands::standby(const StandbyCommand& standb
 {
     const ShardAssignment* owner = view_.owner(standby.shard);
     if (owner == nullptr)
-        return Error{Errc::kNotFound, nameOf(standby.shard) + ": no such shard: see `shards`"};
+        return errorOf(ErrorReason::kNoSuchShard, {standby.shard.value});
     if (standby.standby == StandbyWish::kOn && view_.assignment.nodes < 2)
-        return Error{Errc::kInvalid, "standby " + nameOf(standby.shard)
-                                         + ": there is no other node: start with more --nodes"};
+        return errorOf(ErrorReason::kNoNodeForStandby, {standby.shard.value});
     Outcome outcome;
     outcome.text = nameOf(standby.shard)
                    + (standby.standby == StandbyWish::kOn    ? ": standby on"
@@ -443,7 +435,7 @@ Result<PlanCommands::Outcome> PlanCommands::plan(const PlanCommand& plan) const
         for (const ShardId id : {step.shard, step.ends}) {
             const bool named = id != kNoShard || step.kind == PlanStepKind::kMerge;
             if (named && view_.owner(id) == nullptr)
-                return Error{Errc::kNotFound, nameOf(id) + ": no such shard: see `shards`"};
+                return errorOf(ErrorReason::kNoSuchShard, {id.value});
         }
         const ShardAssignment* shard = view_.owner(step.shard);
         if (shard == nullptr || step.kind == PlanStepKind::kMove) continue;
@@ -451,7 +443,7 @@ Result<PlanCommands::Outcome> PlanCommands::plan(const PlanCommand& plan) const
                           ? maySplit(view_.assignment, *shard)
                           : mayMerge(*shard, *view_.owner(step.ends)));
     }
-    if (plan.steps.empty()) return Error{Errc::kInvalid, "the plan has no steps: add at least one"};
+    if (plan.steps.empty()) return errorOf(ErrorReason::kEmptyPlan);
     return opened(plan.steps, namesOf(plan.steps));
 }
 
@@ -463,16 +455,13 @@ Result<PlanCommands::Outcome> PlanCommands::cancel(Instant now, const Command& c
         const bool early = move != nullptr && move->phase() == MovePhase::kFollowing;
         if (early && !command.dryRun) ownership_.cancelMoves(now, 0, cancel.shard, effects);
         if (early) return Outcome{nameOf(cancel.shard) + " stays where it is"};
-        return Error{
-            Errc::kNotFound,
-            "cancel the move of " + nameOf(cancel.shard)
-                + ": it is not moving, or already has its new owner: undo the move instead"};
+        return errorOf(ErrorReason::kShardNotMoving, {cancel.shard.value});
     }
     const auto& open = view_.assignment.open;
     const auto found =
         cancel.plan == 0 && !open.empty() ? std::prev(open.end()) : open.find(cancel.plan);
     if (found == open.end()) {
-        return Error{Errc::kNotFound, "cancel: no such plan is in progress: see `plans`"};
+        return errorOf(ErrorReason::kNoOpenPlan);
     }
     if (!command.dryRun) ownership_.cancelMoves(now, found->first, kNoShard, effects);
     const std::vector<PlanStep>& left = found->second.left;

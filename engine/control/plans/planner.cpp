@@ -1,5 +1,7 @@
 #include "engine/control/plans/planner.h"
 
+#include "engine/common/base/error_catalog.h"
+
 #include <algorithm>
 #include <cmath>
 #include <set>
@@ -150,10 +152,7 @@ Result<std::vector<PlanStep>> Planner::drain(NodeId node) const
     NodeLoads others = open(nodeLoads());
     others.erase(node);
     if (others.empty()) {
-        return Error{Errc::kInvalid,
-                     "drain " + nameOf(node)
-                         + ": no other node can take its shards: start with more --nodes, or "
-                           "uncordon one with `cordon --lift`"};
+        return errorOf(ErrorReason::kNoNodeForDrain, {node.value});
     }
     std::vector<std::pair<double, ShardId>> leaving;
     for (const auto& [id, shard] : view_.assignment.shards)

@@ -1,5 +1,7 @@
 #include "engine/control/plans/undo.h"
 
+#include "engine/common/base/error_catalog.h"
+
 #include <algorithm>
 #include <set>
 #include <string>
@@ -9,9 +11,7 @@ namespace {
 
 Error changedSince(const ShardAssignment& shard)
 {
-    return {Errc::kStale, nameOf(shard.shard)
-                              + " has since been changed by a later plan or a recovery: undo "
-                                "the later change first, or move the shard"};
+    return errorOf(ErrorReason::kChangedSince, {shard.shard.value});
 }
 
 bool isAs(const ControlView& view, const ShardAssignment& after)
@@ -28,8 +28,7 @@ Status mayUndo(const ControlView& view, const PlanRecord& record, std::set<Shard
         const bool ended = after.into.there();
         if (!ended && !isAs(view, after)) return changedSince(after);
         if (ended && view.owner(after.shard) != nullptr) {
-            return Error{Errc::kBusy,
-                         nameOf(after.shard) + " is still being merged: wait until that finishes"};
+            return errorOf(ErrorReason::kShardMerging, {after.shard.value});
         }
     }
     return {};
@@ -99,21 +98,15 @@ LogIndex undoneBy(const std::vector<PlanRecord>& plans, LogIndex plan)
 Result<std::vector<PlanStep>> inverseOf(const ControlView& view, const PlanRecord& plan)
 {
     if (view.assignment.open.contains(plan.index)) {
-        return Error{Errc::kBusy,
-                     "undo plan " + std::to_string(plan.index)
-                         + ": it is in progress: wait until it finishes, or cancel it"};
+        return errorOf(ErrorReason::kPlanInProgress, {plan.index});
     }
     const std::vector<PlanRecord>& all = view.assignment.plans;
     for (const PlanRecord& one : all) {
         if (one.undoes != plan.index || !view.assignment.open.contains(one.index)) continue;
-        return Error{Errc::kBusy, "undo plan " + std::to_string(plan.index) + ": plan "
-                                      + std::to_string(one.index)
-                                      + " is already undoing it: wait until it finishes"};
+        return errorOf(ErrorReason::kUndoInProgress, {plan.index, one.index});
     }
     if (const LogIndex by = undoneBy(all, plan.index); by != 0) {
-        return Error{Errc::kStale, "plan " + std::to_string(plan.index)
-                                       + " was already undone by plan " + std::to_string(by)
-                                       + ": undo that one instead"};
+        return errorOf(ErrorReason::kAlreadyUndone, {plan.index, by});
     }
     std::vector<const PlanRecord*> made;  // newest first
     for (auto record = all.rbegin(); record != all.rend(); ++record) {
@@ -134,13 +127,10 @@ Result<std::vector<PlanStep>> inverseOf(const ControlView& view, const PlanRecor
     for (const PlanStep& step : steps) {
         if (step.kind == PlanStepKind::kMerge) continue;
         if (!view.nodes.has(step.to) || view.nodes.of(step.to).draining)
-            return Error{Errc::kUnavailable,
-                         nameOf(step.to)
-                             + " has left or is leaving: move the shards to another node instead"};
+            return errorOf(ErrorReason::kNodeGone, {step.to.value});
     }
     if (!steps.empty()) return steps;
-    return Error{Errc::kNotFound, "plan " + std::to_string(plan.index)
-                                      + " changed nothing: there is nothing to undo"};
+    return errorOf(ErrorReason::kNothingToUndo, {plan.index});
 }
 
 Result<Undoing> undoingOf(const ControlView& view, LogIndex plan)

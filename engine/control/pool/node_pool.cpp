@@ -129,7 +129,7 @@ NodePool::State::Target NodePool::State::target() const
     const auto shards = static_cast<std::uint32_t>(view_.assignment.shards.size());
     const std::uint32_t wanted = std::min(wanted_, shards);
     if (wanted < wanted_)
-        target.limit = "more nodes are wanted than there are shards: add shards with `ctl rescale`";
+        target.limit = "more nodes are wanted than there are shards: add shards with `ctl reshard`";
     const auto serves = [this](NodeId id) {
         return !members_.at(id).leaving && !view_.assignment.cordoned.contains(id);
     };

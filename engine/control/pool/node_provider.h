@@ -5,7 +5,7 @@
 #include "engine/common/base/ids.h"
 #include "engine/common/base/result.h"
 #include "engine/common/base/time.h"
-#include "engine/common/model/machine_snapshot.h"
+#include "engine/common/model/status/machine_snapshot.h"
 
 #include <cstdint>
 #include <map>

@@ -1,6 +1,6 @@
 #include "engine/control/scaling/capacity_core.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/model/scaling/autoscale_text.h"
 #include "engine/control/scaling/capacity_plan.h"
 #include "engine/control/scaling/expectations.h"

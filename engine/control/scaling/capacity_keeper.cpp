@@ -1,5 +1,6 @@
 #include "engine/control/scaling/capacity_keeper.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/wire/codec.h"
 #include "engine/control/memory/load_archive.h"
 #include "engine/control/view/command_reply.h"
@@ -118,9 +119,8 @@ void CapacityKeeper::take(const std::string& from, const Command& command, Effec
     const auto refuse = [&](const Error& error) {
         effects.send(from, refused(archive_.state().assignment, command, error));
     };
-    if (ending_) return refuse({Errc::kBusy, "the engine is stopping: restart it first"});
-    if (!began_)
-        return refuse({Errc::kBusy, "the engine is still starting: try again in a moment"});
+    if (ending_) return refuse(errorOf(ErrorReason::kEngineStopping));
+    if (!began_) return refuse(errorOf(ErrorReason::kEngineStarting));
     if (replies_.size() >= kUnsentRepliesMax)
         return refuse(
             {Errc::kBusy, "earlier changes are waiting for the disk: try again in a moment"});

@@ -1,6 +1,6 @@
 #include "engine/control/scaling/capacity_plan.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/control/scaling/capacity_inputs.h"
 #include "engine/control/scaling/expectations.h"
 #include "engine/forecast/capacity/node_target.h"

@@ -1,6 +1,6 @@
 #include "engine/control/scaling/capacity_trail.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 
 #include <cmath>
 

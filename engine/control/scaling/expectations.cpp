@@ -1,6 +1,6 @@
 #include "engine/control/scaling/expectations.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/model/scaling/autoscale_text.h"
 
 namespace foreshard {

@@ -1,6 +1,6 @@
 #include "engine/control/scaling/incident_log.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/forecast/capacity/capacity_rule.h"
 
 #include <utility>

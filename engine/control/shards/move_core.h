@@ -6,7 +6,7 @@
 // target, which then restores and replays as after a failure. Pure.
 #include "engine/common/base/ids.h"
 #include "engine/common/base/time.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <cstdint>
 #include <optional>

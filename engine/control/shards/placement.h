@@ -6,7 +6,7 @@
 #include "engine/common/base/time.h"
 #include "engine/control/view/control_view.h"
 #include "engine/control/view/load_tracker.h"
-#include "engine/common/model/machine_snapshot.h"
+#include "engine/common/model/status/machine_snapshot.h"
 
 #include <cstdint>
 #include <map>

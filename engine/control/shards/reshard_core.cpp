@@ -1,5 +1,6 @@
 #include "engine/control/shards/reshard_core.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/storage/control_log/assignment_core.h"
 #include "engine/storage/control_log/slot_ranges.h"
 #include "engine/common/model/addresses.h"
@@ -66,14 +67,11 @@ Status ReshardCore::mayChange(ShardId shard) const
 {
     const ShardAssignment* owner = view_.owner(shard);
     if (owner == nullptr)
-        return Error{Errc::kNotFound, nameOf(shard) + ": no such shard: see `shards`"};
+        return errorOf(ErrorReason::kNoSuchShard, {shard.value});
     const bool busy = !isSettled(view_.state, *owner) || ownership_.activeMove(shard) != nullptr
                       || view_.settingBack.contains(shard) || mayReturn(*owner);
     if (!busy) return {};
-    return Error{
-        Errc::kBusy,
-        nameOf(shard)
-            + " is already being moved, restored, split or merged: wait until that finishes"};
+    return errorOf(ErrorReason::kShardBusy, {shard.value});
 }
 
 // What a new shard has got of a slot that both have now is told from the rest at that seam alone:
@@ -120,9 +118,7 @@ Result<AssignmentEntry> ReshardCore::split(const SplitCommand& split) const
     // Of a slot that is all it has, the new shard gets every second record.
     const bool shares = countOf(stays.slots) == 1 && left->empty();
     if (!shares && (countOf(stays.slots) < 2 || left->empty())) {
-        return Error{Errc::kInvalid, nameOf(split.shard)
-                                         + " has only one slot: move it to a node of its own, "
-                                           "or spread its key with `isolate KEY --over 2`"};
+        return errorOf(ErrorReason::kSingleSlot, {split.shard.value});
     }
     ShardAssignment begins;
     begins.shard = nextShard(view_.assignment);

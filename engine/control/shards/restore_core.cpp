@@ -1,5 +1,6 @@
 #include "engine/control/shards/restore_core.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/storage/control_log/savepoints.h"
 #include "engine/control/shards/restore_points.h"
 #include "engine/control/view/command_reply.h"
@@ -21,8 +22,7 @@ constexpr std::uint64_t kSearchBytesPerSecond = 256U << 20U;
 
 Error hasLeftTheList(const CheckpointInfo& info)
 {
-    return {Errc::kNotFound, describeCheckpoint(info) + " of " + nameOf(info.shard)
-                                 + " has just expired: use a later one"};
+    return errorOf(ErrorReason::kCheckpointExpired, {describeCheckpoint(info), info.shard.value});
 }
 
 Nanos readAgainAfter(const std::vector<CheckpointInfo>& chain)
@@ -45,9 +45,7 @@ Result<std::vector<CheckpointInfo>> RestoreCore::restorable(const RestoreCommand
 {
     const ShardId shard = restore.shard;
     if (ownership_.activeMove(shard) != nullptr || restores_.contains(shard)) {
-        return Error{
-            Errc::kBusy,
-            nameOf(shard) + " is already being moved or restored: wait until that finishes"};
+        return errorOf(ErrorReason::kShardMoving, {shard.value});
     }
     return restorableChain(view_, shard, restore.checkpoint);
 }

@@ -1,5 +1,6 @@
 #include "engine/control/shards/restore_points.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/storage/control_log/savepoints.h"
 
 #include <algorithm>
@@ -39,11 +40,9 @@ Result<std::vector<CheckpointInfo>> restorableChain(const ControlView& view, Sha
                                                     CheckpointId id)
 {
     const ShardAssignment* owner = view.owner(shard);
-    if (owner == nullptr)
-        return Error{Errc::kNotFound, nameOf(shard) + ": no such shard: see `shards`"};
+    if (owner == nullptr) return errorOf(ErrorReason::kNoSuchShard, {shard.value});
     if (!isSettled(view.state, *owner)) {
-        return Error{Errc::kBusy,
-                     nameOf(shard) + " is being split or merged: wait until that finishes"};
+        return errorOf(ErrorReason::kShardResharding, {shard.value});
     }
     const Savepoint* savepoint = findSavepoint(view.state, shard, id);
     std::vector<CheckpointInfo> chain =
@@ -51,8 +50,8 @@ Result<std::vector<CheckpointInfo>> restorableChain(const ControlView& view, Sha
     if (chain.empty()) return notRetained(view, *owner, id);
     const CheckpointInfo& info = chain.back();
     if (info.slotsSince != owner->slotsSince) {
-        return Error{Errc::kInvalid, describeCheckpoint(info) + " of " + nameOf(shard)
-                                         + " predates a split or merge: use a later one"};
+        return errorOf(ErrorReason::kCheckpointBeforeReshard,
+                       {describeCheckpoint(info), shard.value});
     }
     if (savepoint == nullptr && info.state == CheckpointState::kInvalidated)
         return notRetained(view, *owner, id);
@@ -92,9 +91,7 @@ std::string describeCheckpoint(const CheckpointInfo& info)
 
 Error framesDeleted(ShardId shard, FrameNo first, FrameNo last)
 {
-    return {Errc::kGap,
-            "frames " + std::to_string(first) + ".." + std::to_string(last) + " of " + nameOf(shard)
-                + " were deleted by retention: they cannot be replayed: use a later checkpoint"};
+    return errorOf(ErrorReason::kFramesExpired, {first, last, shard.value});
 }
 
 }  // namespace foreshard

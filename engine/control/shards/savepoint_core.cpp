@@ -1,5 +1,6 @@
 #include "engine/control/shards/savepoint_core.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/wire/cluster_codec.h"
 #include "engine/control/shards/restore_points.h"
 #include "engine/control/view/command_reply.h"
@@ -49,7 +50,7 @@ void SavepointCore::take(Instant now, const std::string& from, const Command& co
     const auto refuse = [&](const Error& error) {
         effects.send(from, refused(view_.assignment, command, error));
     };
-    if (stopping) return refuse({Errc::kBusy, "the engine is stopping: restart it first"});
+    if (stopping) return refuse(errorOf(ErrorReason::kEngineStopping));
     const auto& asked = std::get<SavepointCommand>(command.body);
     if (asked.action == SavepointAction::kRestore) {
         const Result<RestoreCommand> restore = restoration(asked.name);
@@ -79,9 +80,7 @@ Result<SavepointChanged> SavepointCore::creation(const SavepointCommand& asked) 
     if (change.checkpoint.value == 0 && view_.owner(asked.shard) != nullptr) {
         const CheckpointInfo* newest = view_.checkpoints.newest(asked.shard);
         if (newest == nullptr) {
-            return Error{Errc::kNotFound,
-                         nameOf(asked.shard)
-                             + " has no checkpoint yet: try again after it has processed records"};
+            return errorOf(ErrorReason::kNoCheckpoint, {asked.shard.value});
         }
         change.checkpoint = newest->id;
     }

@@ -4,9 +4,9 @@
 // Pure.
 #include "engine/common/base/time.h"
 #include "engine/common/model/load.h"
-#include "engine/common/model/operator_figures.h"
+#include "engine/common/model/status/operator_figures.h"
 #include "engine/common/model/shard_table.h"
-#include "engine/common/model/stage_snapshot.h"
+#include "engine/common/model/status/stage_snapshot.h"
 
 #include <deque>
 #include <map>

@@ -28,9 +28,7 @@ inline CommandReply refused(const AssignmentState& assignment, const Command& co
 {
     CommandReply reply;
     reply.id = command.id;
-    reply.ok = false;
-    reply.code = error.code;
-    reply.message = error.message;
+    reply.refuse(error);
     reply.version = assignment.version;
     return reply;
 }

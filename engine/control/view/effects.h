@@ -8,9 +8,9 @@
 #include "engine/common/base/result.h"
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/checkpoint.h"
-#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/rows/dead_letter.h"
 #include "engine/common/model/message.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <cstdint>
 #include <optional>

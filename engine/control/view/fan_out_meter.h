@@ -2,7 +2,7 @@
 // FanOutMeter measures how many rows a shard of a stage emits for each input row, and passes that
 // to the predictor: rows that fan out count as the most expensive class. Pure.
 #include "engine/common/model/load.h"
-#include "engine/common/model/stage_snapshot.h"
+#include "engine/common/model/status/stage_snapshot.h"
 
 #include <cmath>
 #include <span>

@@ -1,7 +1,7 @@
 #pragma once
 // IntervalComparison estimates what one checkpoint interval for all shards would write. That
 // interval is the longest whose worst replay within the last hour is no more than the job's. Pure.
-#include "engine/common/model/interval_gain.h"
+#include "engine/common/model/status/interval_gain.h"
 #include "engine/control/view/checkpoint_costs.h"
 
 #include <deque>

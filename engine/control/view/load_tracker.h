@@ -9,7 +9,7 @@
 #include "engine/control/view/interval_planner.h"
 #include "engine/control/view/node_speeds.h"
 #include "engine/common/model/message.h"
-#include "engine/common/model/record_cost.h"
+#include "engine/common/model/rows/record_cost.h"
 #include "engine/common/model/shard_table.h"
 #include "engine/forecast/capacity/forecast_check.h"
 #include "engine/forecast/predict/forecast_core.h"

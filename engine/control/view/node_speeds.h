@@ -3,7 +3,7 @@
 // on the others. Nobody configures it. A node that has had no records lately keeps its last speed.
 // Pure.
 #include "engine/common/base/ids.h"
-#include "engine/common/model/record_cost.h"
+#include "engine/common/model/rows/record_cost.h"
 
 #include <map>
 #include <vector>

@@ -4,7 +4,7 @@
 // each call; what it wants to be done it returns.
 #include "engine/common/base/time.h"
 #include "engine/common/model/message.h"
-#include "engine/common/model/status_codes.h"
+#include "engine/common/model/status/status_codes.h"
 
 #include <optional>
 #include <string>

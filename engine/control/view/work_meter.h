@@ -1,6 +1,6 @@
 #pragma once
 // WorkMeter collects where an engine's time goes, and which keys are hot. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <map>
 

@@ -1,6 +1,6 @@
 #include "engine/dataflow/edge/batch_core.h"
 
-#include "engine/common/model/hottest_key.h"
+#include "engine/common/model/status/hottest_key.h"
 #include "engine/common/wire/record_codec.h"
 
 #include <algorithm>

@@ -10,8 +10,8 @@
 #include "engine/dataflow/edge/slot_loads.h"
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/common/model/message.h"
-#include "engine/common/model/record.h"
-#include "engine/common/model/record_cost.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/common/model/rows/record_cost.h"
 #include "engine/dataflow/sharding/sharder.h"
 
 #include <cstdint>

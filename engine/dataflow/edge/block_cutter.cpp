@@ -1,7 +1,7 @@
 #include "engine/dataflow/edge/block_cutter.h"
 
 #include "engine/common/base/split_mix.h"
-#include "engine/common/model/key_hashes.h"
+#include "engine/common/model/rows/key_hashes.h"
 #include "engine/common/wire/column_codec.h"
 #include "engine/common/wire/record_codec.h"
 

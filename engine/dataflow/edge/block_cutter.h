@@ -3,8 +3,8 @@
 // its records, and encodes one or more frames for each shard. What it returns leaves the edge's
 // strand work per frame only. Pure.
 #include "engine/common/model/load.h"
-#include "engine/common/model/record_columns.h"
-#include "engine/common/model/stage_snapshot.h"
+#include "engine/common/model/rows/record_columns.h"
+#include "engine/common/model/status/stage_snapshot.h"
 #include "engine/dataflow/edge/table_counts.h"
 #include "engine/dataflow/sharding/sharder.h"
 #include "engine/query/pipeline/value_context.h"

@@ -3,7 +3,7 @@
 // in NATS JetStream. Called on the edge's strand; no call waits for the copy.
 #include "engine/common/base/result.h"
 #include "engine/storage/box/box_frame.h"
-#include "engine/common/model/source_snapshot.h"
+#include "engine/common/model/status/source_snapshot.h"
 
 #include <cstdint>
 #include <functional>

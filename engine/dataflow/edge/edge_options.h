@@ -2,9 +2,9 @@
 // What an edge is told at its start.
 #include "engine/common/base/partition_share.h"
 #include "engine/storage/box/box_store.h"
-#include "engine/common/model/output.h"
-#include "engine/common/model/record.h"
-#include "engine/common/model/table_time.h"
+#include "engine/common/model/rows/output.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/common/model/job/table_time.h"
 
 #include <cstdint>
 #include <functional>

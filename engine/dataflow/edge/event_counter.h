@@ -3,7 +3,7 @@
 // searches for the ends of minutes instead of reading every row; disordered or sparse blocks are
 // sampled, except at the start, where a sample could miss most of a small input.
 // Pure and bounded.
-#include "engine/common/model/record_columns.h"
+#include "engine/common/model/rows/record_columns.h"
 #include "engine/common/model/scaling/offered_load.h"
 
 #include <array>

@@ -3,7 +3,7 @@
 #include "engine/common/base/crash_point.h"
 #include "engine/dataflow/edge/shuffle/shuffle_cursor.h"
 #include "engine/dataflow/edge/shuffle/shuffled_source.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/common/env/tick_timer.h"
 #include "engine/connectors/source/pipe_resume.h"
 #include "engine/connectors/source/row_origins.h"

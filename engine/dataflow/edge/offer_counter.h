@@ -3,7 +3,7 @@
 // growth of the source lag. Input that already waited at the start is a backfill: it is not offered
 // load, but its event times show the load of the past. The work is per block. Pure.
 #include "engine/common/base/time.h"
-#include "engine/common/model/source_snapshot.h"
+#include "engine/common/model/status/source_snapshot.h"
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/dataflow/edge/event_counter.h"
 

@@ -1,6 +1,6 @@
 #include "engine/dataflow/edge/placement_check.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/query/pipeline/plan_codec.h"

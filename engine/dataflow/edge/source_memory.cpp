@@ -1,6 +1,6 @@
 #include "engine/dataflow/edge/source_memory.h"
 
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/record_codec.h"
 

@@ -2,7 +2,7 @@
 
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/row_scan.h"
-#include "engine/common/model/more_values.h"
+#include "engine/common/model/rows/more_values.h"
 #include "engine/connectors/source/shares/share.h"
 
 #include <algorithm>

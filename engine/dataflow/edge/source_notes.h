@@ -3,8 +3,8 @@
 // reading has stopped, when it has. Pure: time arrives with the call.
 #include "engine/common/base/time.h"
 #include "engine/connectors/format/parsed_batch.h"
-#include "engine/common/model/record.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <cstdint>
 #include <string>

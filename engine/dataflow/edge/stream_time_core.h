@@ -5,7 +5,7 @@
 // shard without records gets frames that bring nothing but time, and only while it has a key that
 // waits. All of it stands in the frames, so a replay does the same. Pure.
 #include "engine/common/base/time.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/common/model/message.h"
 
 #include <map>

@@ -1,6 +1,6 @@
 #include "engine/dataflow/edge/table_clocks.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/format/table_fields.h"
 #include "engine/connectors/source/merged_source.h"

@@ -10,7 +10,7 @@
 #include "engine/common/base/result.h"
 #include "engine/common/base/time.h"
 #include "engine/dataflow/delivery/send_window.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/output.h"
 
 #include <cstdint>
 #include <deque>

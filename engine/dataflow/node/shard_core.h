@@ -5,7 +5,7 @@
 #include "engine/common/base/ids.h"
 #include "engine/common/base/time.h"
 #include "engine/common/model/checkpoint.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <algorithm>
 #include <cstdint>

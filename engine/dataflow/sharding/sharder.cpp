@@ -1,7 +1,7 @@
 #include "engine/dataflow/sharding/sharder.h"
 
 #include "engine/common/base/mutant.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/common/model/slot_cover.h"
 
 #include <algorithm>

@@ -7,9 +7,9 @@
 #include "engine/common/base/result.h"
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/load.h"
-#include "engine/common/model/record.h"
-#include "engine/common/model/record_cost.h"
-#include "engine/common/model/sparse_column.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/common/model/rows/record_cost.h"
+#include "engine/common/model/rows/sparse_column.h"
 
 #include <array>
 #include <cstdint>

@@ -27,7 +27,7 @@ Error lostBatches(std::uint32_t sender)
                  "partition " + std::to_string(sender)
 + " has resumed without batches whose rows it had sent: the broker has "
 "lost acknowledged messages, and their local copy was unavailable",
-ErrorReason::kBrokerLoss}.withAdvice("restore the broker's data: see docs/operating/data-loss.md");
+ErrorReason::kBrokerLoss}.withAdvice("restore the broker's data: see docs/appendix/data-loss.md");
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 #include "engine/dataflow/shuffle/partition_plan.h"
 
-#include "engine/common/model/key_hash.h"
-#include "engine/query/pipeline/operators/partial_groups.h"
+#include "engine/common/model/rows/key_hash.h"
+#include "engine/query/pipeline/operators/aggregation/partial_groups.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/row_batch.h"

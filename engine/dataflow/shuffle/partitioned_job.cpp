@@ -1,7 +1,7 @@
 #include "engine/dataflow/shuffle/partitioned_job.h"
 
-#include "engine/common/model/job.h"
-#include "engine/common/model/job_traits.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/job/job_traits.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/shares/partitioning.h"
 #include "engine/dataflow/shuffle/partition_plan.h"

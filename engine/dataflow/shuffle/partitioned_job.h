@@ -1,7 +1,7 @@
 #pragma once
 // The job that each partition of a partitioned cluster runs (docs/internals/shuffle.md). Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 namespace foreshard {
 

@@ -1,6 +1,6 @@
 #pragma once
 // What a partition stores of one shuffle, in the same batch as the rows. Pure.
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/dataflow/shuffle/parcel.h"
 

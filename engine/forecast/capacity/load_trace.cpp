@@ -1,7 +1,7 @@
 #include "engine/forecast/capacity/load_trace.h"
 
-#include "engine/common/model/event_time.h"
-#include "engine/connectors/format/csv_syntax.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/connectors/format/csv/csv_syntax.h"
 #include "engine/connectors/format/field_forms.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/form_detection.h"

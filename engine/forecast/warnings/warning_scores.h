@@ -1,5 +1,5 @@
 #pragma once
-// Scores the warnings on a recorded series, without hindsight. docs/reference/prediction.md has the
+// Scores the warnings on a recorded series, without hindsight. docs/appendix/prediction.md has the
 // method. Pure.
 #include "engine/forecast/warnings/seasonal_forecast.h"
 

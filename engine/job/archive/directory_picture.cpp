@@ -3,7 +3,7 @@
 #include "engine/connectors/source/input_time.h"
 #include "engine/dataflow/edge/stages/table_meter.h"
 #include "engine/job/archive/archive.h"
-#include "engine/job/archive/locate.h"
+#include "engine/job/archive/tracing/locate.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/table_options.h"
 #include "engine/storage/box/box_opening.h"

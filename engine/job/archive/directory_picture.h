@@ -4,9 +4,9 @@
 // rates, times to come back) is left as in a new snapshot.
 #include "engine/common/env/env.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/engine_sight.h"
-#include "engine/common/model/history_picture.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/engine_sight.h"
+#include "engine/common/model/status/history_picture.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <memory>
 #include <optional>

@@ -4,7 +4,7 @@
 // bytes, counts and frame ranges. A JSON document; PROOF.md gives every member and byte.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,8 +1,8 @@
 #include "engine/job/archive/query_driver.h"
 
-#include "engine/job/archive/inquiry.h"
-#include "engine/job/archive/inquiry_codec.h"
-#include "engine/job/archive/locate.h"
+#include "engine/job/archive/tracing/inquiry.h"
+#include "engine/job/archive/tracing/inquiry_codec.h"
+#include "engine/job/archive/tracing/locate.h"
 #include "engine/job/archive/remote_results.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/checkpoint/state_files.h"
@@ -77,9 +77,7 @@ void QueryDriver::onLocate(const LocateRequest& request)
     if (found.ok()) {
         answer.reply = *found;
     } else {
-        answer.reply.ok = false;
-        answer.reply.code = found.error().code;
-        answer.reply.message = found.error().message;
+        answer.reply.refuse(found.error());
     }
     env_.network.send("query", request.replyTo, encode(answer));
 }
@@ -95,8 +93,7 @@ void QueryDriver::onResults(const Command& command)
     if (part.ok()) {
         answer.reply.results = std::move(*part);
     } else {
-        answer.reply.code = part.error().code;
-        answer.reply.message = part.error().message;
+        answer.reply.refuse(part.error());
     }
     env_.network.send("query", "control", encode(std::move(answer)));
 }

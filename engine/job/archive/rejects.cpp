@@ -4,7 +4,7 @@
 #include "engine/job/archive/stored_batch.h"
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/format/source_kinds.h"
-#include "engine/common/model/more_values.h"
+#include "engine/common/model/rows/more_values.h"
 #include "engine/query/operator/lateness.h"
 
 #include <span>

@@ -6,7 +6,7 @@
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/query/compiled/compiled_job.h"
 
 #include <memory>

@@ -1,9 +1,9 @@
 #include "engine/job/archive/row_lists.h"
 
 #include "engine/common/model/plain_text.h"
-#include "engine/job/archive/record_trace.h"
 #include "engine/job/archive/rejects.h"
 #include "engine/job/archive/row_deadlines.h"
+#include "engine/job/archive/tracing/record_trace.h"
 #include "engine/query/pipeline/steps/source_rows.h"
 
 namespace foreshard {
@@ -86,6 +86,34 @@ Result<Findings> listStageRows(const InquiryScope& scope)
         return wantsLate || found.rows.size() < Findings::kRowsMax;
     }));
     return found;
+}
+
+Result<std::vector<std::string>> forLateStageRows(
+    const InquiryScope& scope, const std::function<Status(const ListedRow&)>& visit)
+{
+    std::vector<std::string> notes;
+    Status status;
+    for (std::uint32_t number = 1; status.ok() && number <= scope.plan.stages.size(); ++number) {
+        const sql::Stage& stage = scope.plan.stages[number - 1];
+        const RowDeadlines deadlines(stage);
+        const auto examine = [&](const StoredRow& row) {
+            const RowDeadlines::Times times = deadlines.of(row);
+            if (!times.isLate || !status.ok()) return;
+            status = visit({row.text(stage),
+                            "stage " + std::to_string(number),
+                            {},
+                            times.ownMs,
+                            row.rows().watermarks[row.row]});
+        };
+        FS_TRY_STATUS(StoredRows(scope, number, notes).scan([&](const SharedChunk& chunk) {
+            for (StoredRow row{chunk}; row.input < chunk->inputs.size(); ++row.input)
+                for (row.row = 0; row.row < row.rows().size(); ++row.row)
+                    examine(row);
+            return status.ok();
+        }));
+    }
+    if (!status.ok()) return status.error();
+    return notes;
 }
 
 }  // namespace foreshard

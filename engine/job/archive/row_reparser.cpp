@@ -1,6 +1,6 @@
 #include "engine/job/archive/row_reparser.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/format/source_uri.h"
 
 namespace foreshard {

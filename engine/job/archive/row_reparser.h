@@ -4,7 +4,7 @@
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/source_cursors.h"
 #include "engine/job/archive/referenced_rows.h"
-#include "engine/job/archive/replay_source.h"
+#include "engine/job/archive/replay/replay_source.h"
 #include "engine/job/archive/source_heads.h"
 #include "engine/job/archive/stored_batch.h"
 

@@ -1,11 +1,11 @@
 #include "engine/job/archive/source_heads.h"
 
-#include "engine/common/model/job.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/common/model/job/job.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/connectors/format/source_uri.h"
+#include "engine/connectors/source/files/source_file.h"
 #include "engine/connectors/source/merged_source.h"
 #include "engine/connectors/source/source_cursors.h"
-#include "engine/connectors/source/source_file.h"
 #include "engine/connectors/source/text_input.h"
 
 namespace foreshard {

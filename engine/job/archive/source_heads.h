@@ -1,9 +1,9 @@
 #pragma once
 // SourceHeads reads the beginning of a source's files, for headers that retention has deleted from
 // the buffer boxes. A file that differs from its mark or stored fingerprint is refused.
-#include "engine/connectors/source/file_ledger.h"
+#include "engine/connectors/source/files/file_ledger.h"
 #include "engine/connectors/source/row_origins.h"
-#include "engine/job/archive/replay_source.h"
+#include "engine/job/archive/replay/replay_source.h"
 
 namespace foreshard {
 

@@ -2,7 +2,7 @@
 
 #include "engine/common/wire/record_codec.h"
 #include "engine/connectors/format/row_reader.h"
-#include "engine/connectors/source/file_ledger.h"
+#include "engine/connectors/source/files/file_ledger.h"
 #include "engine/connectors/source/merged_source.h"
 
 namespace foreshard {

@@ -1,9 +1,9 @@
 #include "engine/job/archive/stored_rows.h"
 
 #include "engine/common/model/plain_text.h"
-#include "engine/job/archive/record_trace.h"
-#include "engine/job/archive/stage_replay.h"
-#include "engine/query/pipeline/operators/partial_groups.h"
+#include "engine/job/archive/replay/stage_replay.h"
+#include "engine/job/archive/tracing/record_trace.h"
+#include "engine/query/pipeline/operators/aggregation/partial_groups.h"
 #include "engine/query/pipeline/table/output_rows.h"
 
 namespace foreshard {

@@ -1,6 +1,6 @@
 #pragma once
 // StoredRows reads the input rows of one stage from the buffer boxes, the newest chunk first.
-#include "engine/job/archive/inquiry.h"
+#include "engine/job/archive/tracing/inquiry.h"
 #include "engine/query/pipeline/row_batch.h"
 
 #include <deque>

@@ -1,6 +1,6 @@
 #include "engine/job/assembly/engine_parts.h"
 
-#include "engine/job/archive/lineage.h"
+#include "engine/job/archive/tracing/lineage.h"
 #include "engine/query/compiled/compiled_job.h"
 
 #include <algorithm>

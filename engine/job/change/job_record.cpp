@@ -1,11 +1,11 @@
 #include "engine/job/change/job_record.h"
 
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/job.h"
-#include "engine/common/model/time_limits.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/job/time_limits.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/little_endian.h"
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 #include "engine/job/directory/sink_name.h"
 #include "engine/job/directory/stream_words.h"
 

@@ -3,7 +3,7 @@
 // change (engine/server/partition/connectors/FORMAT.md). A partition has no record until the first
 // such change. Uses no thread of its own.
 #include "engine/common/env/repository.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/connectors/sink/sink_uri.h"
 
 namespace foreshard {

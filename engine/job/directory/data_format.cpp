@@ -1,6 +1,6 @@
 #include "engine/job/directory/data_format.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/job/directory/job_switch.h"
 #include "engine/job/migration/migration.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Samples the CSV files of a job before its first run, and adds what it finds to the job.
 #include "engine/common/env/env.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/query/pipeline/table/table_sample.h"
 
 #include <string>

@@ -1,9 +1,9 @@
 #include "engine/job/directory/job_meaning.h"
 
-#include "engine/common/model/job.h"
-#include "engine/common/model/job_rules.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/job/job_rules.h"
 #include "engine/connectors/expression/statement.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/stored_plan.h"

@@ -1,6 +1,6 @@
 #pragma once
 // Compares a job with the one that a data directory has stored, by meaning instead of spelling.
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 namespace foreshard {
 

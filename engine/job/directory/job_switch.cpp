@@ -1,7 +1,7 @@
 #include "engine/job/directory/job_switch.h"
 
 #include "engine/common/base/crash_point.h"
-#include "engine/common/env/real/directory_owner.h"
+#include "engine/common/env/real/files/directory_owner.h"
 #include "engine/job/directory/resink.h"
 #include "engine/job/migration/migration.h"
 #include "engine/storage/checkpoint/row_files.h"

@@ -1,9 +1,9 @@
 #include "engine/job/directory/open_directory.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/job.h"
-#include "engine/common/model/job_traits.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/job/job_traits.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/job_meaning.h"
@@ -87,7 +87,7 @@ Status checkShardCount(const DirectorySettings& wanted, const AssignmentState& s
                                          + asked + "`"};
     }
     if (wanted.log)
-        wanted.log(LogLevel::kError, data + " keeps its " + has + ": `ctl rescale` changes that");
+        wanted.log(LogLevel::kError, data + " keeps its " + has + ": `ctl reshard` changes that");
     return {};
 }
 

@@ -5,7 +5,7 @@
 #include "engine/job/archive/referenced_rows.h"
 #include "engine/job/archive/rejects.h"
 #include "engine/job/directory/source_guard.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 
 #include <utility>
 

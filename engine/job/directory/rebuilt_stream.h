@@ -3,7 +3,7 @@
 // Any thread.
 #include "engine/job/archive/archive.h"
 #include "engine/common/base/work_count.h"
-#include "engine/common/env/real/whole_file.h"
+#include "engine/common/env/real/files/whole_file.h"
 
 #include <functional>
 #include <limits>

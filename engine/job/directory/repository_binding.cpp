@@ -3,7 +3,7 @@
 #include "engine/common/base/crc32c.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/storage/control_log/single_control_log.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/connectors/repository/open_repository.h"

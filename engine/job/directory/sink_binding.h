@@ -3,7 +3,7 @@
 #include "engine/common/env/env.h"
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/connectors/sink/sink_uri.h"
 #include "engine/connectors/sink/stream_description.h"
 

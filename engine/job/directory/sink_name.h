@@ -3,7 +3,7 @@
 // stored one, and look at the working directory. Any thread.
 #include "engine/common/base/result.h"
 #include "engine/common/env/env.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/output.h"
 
 #include <string>
 

@@ -1,7 +1,7 @@
 #include "engine/job/directory/source_binding.h"
 
 #include "engine/common/base/error_reason.h"
-#include "engine/common/model/job_traits.h"
+#include "engine/common/model/job/job_traits.h"
 #include "engine/job/archive/archive.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/job/directory/job_meaning.h"
@@ -9,7 +9,7 @@
 #include "engine/job/directory/unused_directory.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_uri.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/common/wire/codec.h"
 #include "engine/storage/journal/clean_seal.h"
 

@@ -2,7 +2,7 @@
 // A data directory keeps to one stream. Its files may be named in any way that leads to where they
 // were; whether they still hold what was read, the source finds out.
 #include "engine/common/env/env.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 namespace foreshard {
 

@@ -1,11 +1,11 @@
 #include "engine/job/directory/source_guard.h"
 
-#include "engine/common/env/real/posix_file_tree.h"
+#include "engine/common/env/real/files/posix_file_tree.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/connectors/sink/closed_files.h"
-#include "engine/connectors/source/file_names.h"
+#include "engine/connectors/source/files/file_names.h"
 
 #include <filesystem>
 #include <fnmatch.h>

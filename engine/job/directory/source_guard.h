@@ -1,7 +1,7 @@
 #pragma once
 // What is written must not be what is read.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/connectors/sink/sink_uri.h"
 
 #include <string>

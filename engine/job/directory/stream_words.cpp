@@ -4,7 +4,7 @@
 #include "engine/connectors/drivers/sources.h"
 #include "engine/job/directory/job_meaning.h"
 #include "engine/connectors/format/source_uri.h"
-#include "engine/common/model/job_rules.h"
+#include "engine/common/model/job/job_rules.h"
 
 namespace foreshard {
 

@@ -1,6 +1,6 @@
 #pragma once
 // What a stream is, as `run` was told.
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <string>
 

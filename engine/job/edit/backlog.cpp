@@ -1,7 +1,7 @@
 #include "engine/job/edit/backlog.h"
 
 #include "engine/connectors/format/row_reader.h"
-#include "engine/connectors/source/file_set_source.h"
+#include "engine/connectors/source/files/file_set_source.h"
 #include "engine/connectors/source/row_origins.h"
 #include "engine/connectors/source/source_cursors.h"
 #include "engine/connectors/source/time_check.h"
@@ -9,7 +9,7 @@
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/dataflow/edge/stages/table_meter.h"
 #include "engine/dataflow/edge/table_clocks.h"
-#include "engine/job/archive/replay_source.h"
+#include "engine/job/archive/replay/replay_source.h"
 #include "engine/job/generation/source_division.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/output_mode.h"

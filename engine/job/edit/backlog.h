@@ -1,7 +1,7 @@
 #pragma once
 // Backlog writes the earlier input of an edited job's new stages into the buffer box, as the edge
 // would have. The engine applies these frames as after a crash. Calls block.
-#include "engine/common/model/source_snapshot.h"
+#include "engine/common/model/status/source_snapshot.h"
 #include "engine/dataflow/edge/batch_core.h"
 #include "engine/dataflow/edge/edge_options.h"
 #include "engine/dataflow/edge/stages/stage_cutter.h"

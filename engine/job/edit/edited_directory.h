@@ -1,6 +1,6 @@
 #pragma once
 // Writes the data directory of an edited job beside the old one, which is only read. Blocks.
-#include "engine/common/model/source_snapshot.h"
+#include "engine/common/model/status/source_snapshot.h"
 #include "engine/connectors/source/source_doors.h"
 #include "engine/dataflow/edge/edge_options.h"
 #include "engine/job/edit/job_edit.h"

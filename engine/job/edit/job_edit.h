@@ -1,7 +1,7 @@
 #pragma once
 // JobEdit says how a stored SQL job becomes another one while it keeps the stages that do not
 // change (docs/internals/edits.md). Pure.
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/job/edit/plan_edit.h"
 
 namespace foreshard {

@@ -1,6 +1,6 @@
 #include "engine/job/edit/table_order.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/common/wire/column_codec.h"
 #include "engine/common/wire/record_codec.h"
 #include "engine/connectors/format/row_reader.h"

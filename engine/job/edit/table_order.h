@@ -1,7 +1,7 @@
 #pragma once
 // Records, cursors and the sources' files refer to tables by number. These functions give them the
 // numbers of an edited job. A table's own cursor is never interpreted. Pure.
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/job/edit/job_edit.h"
 
 namespace foreshard {

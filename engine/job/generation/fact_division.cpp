@@ -1,6 +1,6 @@
 #include "engine/job/generation/fact_division.h"
 
-#include "engine/query/pipeline/operators/fact_log.h"
+#include "engine/query/pipeline/operators/joins/fact_log.h"
 
 #include <algorithm>
 #include <utility>

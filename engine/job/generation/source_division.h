@@ -1,7 +1,7 @@
 #pragma once
 // Divides the source positions of a job's partitions among another number of partitions. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/connectors/source/source_cursors.h"
 
 namespace foreshard {

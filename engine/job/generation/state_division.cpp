@@ -1,8 +1,8 @@
 #include "engine/job/generation/state_division.h"
 
 #include "engine/common/model/plain_text.h"
-#include "engine/query/pipeline/operators/fact_log.h"
 #include "engine/query/pipeline/operators/idle_keys.h"
+#include "engine/query/pipeline/operators/joins/fact_log.h"
 #include "engine/query/pipeline/stage/expiry_queues.h"
 #include "engine/query/pipeline/stage/stage_tags.h"
 #include "engine/query/pipeline/star_join.h"

@@ -2,7 +2,7 @@
 
 #include "engine/common/base/crash_point.h"
 #include "engine/common/base/crc32c.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/common/wire/codec.h"
 #include "engine/job/migration/segment_writer.h"
 

@@ -5,7 +5,7 @@
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/little_endian.h"
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 #include "engine/job/archive/archive.h"
 #include "engine/job/archive/results.h"
 #include "engine/job/archive/verify.h"

@@ -4,8 +4,8 @@
 #include "engine/common/env/env.h"
 #include "engine/common/model/assignment.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/dead_letter.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/dead_letter.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/storage/checkpoint/manifest_core.h"
 #include "engine/storage/journal/segment_reader.h"
 

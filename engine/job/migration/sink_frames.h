@@ -2,7 +2,7 @@
 // In a migrated directory, a shard may expect its sink to hold a later frame number than that of
 // its last frame with rows, because the sink got the numbers of format 1. A rewritten sink
 // must end with the expected number.
-#include "engine/job/archive/output_replay.h"
+#include "engine/job/archive/replay/output_replay.h"
 
 #include <map>
 

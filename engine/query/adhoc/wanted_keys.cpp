@@ -2,7 +2,7 @@
 
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/functions.h"
-#include "engine/query/sql/terms.h"
+#include "engine/query/sql/binding/terms.h"
 
 namespace foreshard::sql {
 namespace {

@@ -2,8 +2,8 @@
 // CompiledJob is a job that is ready to run, whether flags or SQL defined it. Nodes and the readers
 // of a data directory use only this interface, and call it per frame or table, never per record.
 // Immutable, so threads may share it. Stages are numbered as in model/stage_slots.h.
-#include "engine/common/model/job_description.h"
-#include "engine/common/model/output_layout.h"
+#include "engine/common/model/job/job_description.h"
+#include "engine/common/model/rows/output_layout.h"
 #include "engine/query/compiled/frame_applier.h"
 #include "engine/query/compiled/job_result.h"
 

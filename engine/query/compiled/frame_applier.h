@@ -1,7 +1,7 @@
 #pragma once
 // FrameApplier applies frames to the shards of one node, on the node's strand. CompiledJob makes
 // the applier, which owns the memory that is reused from frame to frame.
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/query/compiled/frame_rows.h"
 
 #include <optional>

@@ -1,7 +1,7 @@
 #pragma once
 // The tables that `foreshard results` can read from a job: one for each operator or view.
 #include "engine/common/base/byte_arena.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/query/state/keyed_state.h"
 
 namespace foreshard {

@@ -1,6 +1,6 @@
 #pragma once
 // Reads the results of a flag-defined job's operators from shard states. Pure.
-#include "engine/common/model/output_layout.h"
+#include "engine/common/model/rows/output_layout.h"
 #include "engine/query/compiled/frame_rows.h"
 #include "engine/query/compiled/job_result.h"
 #include "engine/query/operator/operator_set.h"

@@ -1,7 +1,7 @@
 #include "engine/query/compiled/record_applier.h"
 
-#include "engine/common/model/key_hashes.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/rows/key_hashes.h"
 #include "engine/common/wire/column_codec.h"
 #include "engine/query/operator/operator_guard.h"
 

@@ -2,8 +2,8 @@
 // RecordApplier gives the records of a frame to the operators of a flag-defined job. Built-in
 // operators take the frame at once. Scripts, plug-ins, drills and frames with a suspect record go
 // one record at a time through the guard, which can name the record that fails.
-#include "engine/common/model/operator_spec.h"
-#include "engine/common/model/record_columns.h"
+#include "engine/common/model/job/operator_spec.h"
+#include "engine/common/model/rows/record_columns.h"
 #include "engine/query/compiled/frame_applier.h"
 #include "engine/query/operator/cost_meter.h"
 #include "engine/query/state/keyed_state.h"

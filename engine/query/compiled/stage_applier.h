@@ -1,8 +1,8 @@
 #pragma once
 // StageApplier applies the frames of a SQL job: it runs a stage on its rows, and only counts the
 // source records of stage 0.
-#include "engine/common/model/operator_spec.h"
-#include "engine/common/model/record_columns.h"
+#include "engine/common/model/job/operator_spec.h"
+#include "engine/common/model/rows/record_columns.h"
 #include "engine/query/compiled/compiled_job.h"
 #include "engine/query/operator/cost_meter.h"
 #include "engine/query/pipeline/stage/compiled_plan.h"

@@ -1,7 +1,7 @@
 #include "engine/connectors/format/utf8.h"
 #include "engine/query/lookup/keyed_rows.h"
 #include "engine/query/lookup/table_kinds.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 
 #include <algorithm>
 #include <mutex>

@@ -1,6 +1,6 @@
 #include "engine/common/env/real/posix_io.h"
-#include "engine/connectors/format/csv_header.h"
-#include "engine/connectors/format/csv_syntax.h"
+#include "engine/connectors/format/csv/csv_header.h"
+#include "engine/connectors/format/csv/csv_syntax.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/text_decoder.h"
 #include "engine/query/lookup/keyed_rows.h"

@@ -1,7 +1,7 @@
 #include "engine/query/lookup/lookup_address.h"
 
-#include "engine/common/model/event_time.h"
-#include "engine/connectors/format/csv_header.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/connectors/format/csv/csv_header.h"
 #include "engine/connectors/format/field_forms.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/connectors/sink/real/postgres_connection.h"

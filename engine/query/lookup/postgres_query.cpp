@@ -1,6 +1,6 @@
 #include "engine/query/lookup/postgres_query.h"
 
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 
 namespace foreshard::sql {
 namespace {

@@ -1,5 +1,5 @@
 #include "engine/query/lookup/postgres_query.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 namespace foreshard::sql {

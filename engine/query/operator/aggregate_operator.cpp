@@ -1,6 +1,6 @@
 #include "engine/query/operator/aggregate_operator.h"
 
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/query/operator/distinct_sketch.h"
 #include "engine/query/state/keyed_frame.h"
 #include "engine/query/operator/quantile_sketch.h"

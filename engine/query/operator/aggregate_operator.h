@@ -2,7 +2,7 @@
 // Keeps what `--agg` asks for of every key: counts, exact sums, extremes, the first and the last
 // text, and sketches. All but first and last do not depend on the order of the records, and none on
 // the number of shards. Pure.
-#include "engine/common/model/aggregates.h"
+#include "engine/common/model/job/aggregates.h"
 #include "engine/query/state/keyed_operator.h"
 #include "engine/query/operator/stored_sum.h"
 

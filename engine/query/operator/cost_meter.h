@@ -3,8 +3,8 @@
 // every record would cost more than most records. A least-squares fit over the recent frames, whose
 // records are counted by class (record_cost.h), gives each class its part. Pure.
 #include "engine/common/base/time.h"
-#include "engine/common/model/record.h"
-#include "engine/common/model/record_cost.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/common/model/rows/record_cost.h"
 
 #include <array>
 #include <cstddef>

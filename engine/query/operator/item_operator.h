@@ -3,7 +3,7 @@
 // the stream time that the key waits for. Records only ever bring that forward, and onTime() finds
 // the next one: so a busy key does not set a timer with each record. Pure.
 #include "engine/common/base/per_thread.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/query/operator/sorted_items.h"
 
 #include <memory>

@@ -3,10 +3,10 @@
 // holds, writes down for the witness which record the operator has, counts its failures, and does
 // what a drill asks for. Lives on the node's strand.
 #include "engine/common/env/operator_watch.h"
-#include "engine/common/model/dead_letter.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/dead_letter.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/common/model/message.h"
-#include "engine/common/model/operator_spec.h"
+#include "engine/common/model/job/operator_spec.h"
 
 #include <algorithm>
 #include <exception>

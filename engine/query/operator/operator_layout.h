@@ -1,7 +1,7 @@
 #pragma once
 // What a sink is told of the operators of a stream. Pure.
-#include "engine/common/model/job.h"
-#include "engine/common/model/output_layout.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/rows/output_layout.h"
 #include "engine/query/state/keyed_operator.h"
 
 namespace foreshard {

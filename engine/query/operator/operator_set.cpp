@@ -1,6 +1,6 @@
 #include "engine/query/operator/operator_set.h"
 
-#include "engine/common/model/more_values.h"
+#include "engine/common/model/rows/more_values.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/query/operator/aggregate_operator.h"
 #include "engine/query/operator/item_operator.h"

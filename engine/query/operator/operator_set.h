@@ -3,7 +3,7 @@
 // that of a key, and their rows go to one sink. Its columns are the sink's: `operator` when there
 // are several; `row` (see RowKind) when one goes by event time; those of all members, each name
 // once; and `late_record` behind a `row`.
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/query/state/keyed_operator.h"
 
 #include <memory>

@@ -3,7 +3,7 @@
 // rest for what they cannot hold. Decimals (model/decimal.h) are summed as whole billionths, all
 // other values as doubles without rounding, so the result does not depend on their order. Bytes:
 // engine/dataflow/node/FORMAT.md. Pure.
-#include "engine/common/model/decimal.h"
+#include "engine/common/model/rows/decimal.h"
 #include "engine/query/state/exact_sum.h"
 #include "engine/query/state/keyed_operator.h"
 

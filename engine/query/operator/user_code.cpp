@@ -1,6 +1,6 @@
 #include "engine/query/operator/user_code.h"
 
-#include "engine/common/model/more_values.h"
+#include "engine/common/model/rows/more_values.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/wire/little_endian.h"
 

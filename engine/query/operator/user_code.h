@@ -2,7 +2,7 @@
 // What scripts and plug-ins have in common: a state of named scalars
 // (engine/dataflow/node/FORMAT.md), and a call for each record in the terms of the plug-ins'
 // header.
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/query/state/keyed_operator.h"
 
 #include <array>

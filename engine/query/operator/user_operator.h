@@ -1,7 +1,7 @@
 #pragma once
 // Operators that users write themselves: a Lua script, or a plug-in with a C interface.
 #include "engine/common/env/env.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/query/state/keyed_operator.h"
 
 #include <memory>

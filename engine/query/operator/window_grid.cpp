@@ -1,7 +1,7 @@
 #include "engine/query/operator/window_grid.h"
 
 #include "engine/common/base/per_thread.h"
-#include "engine/common/model/time_zone.h"
+#include "engine/common/model/job/time_zone.h"
 
 namespace foreshard {
 

@@ -1,7 +1,7 @@
 #pragma once
 // WindowGrid computes the bounds of tumbling and sliding windows. A window is identified by its
 // start. Pure, for any number of threads.
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 
 #include <algorithm>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 // What an output stage does with the changes that a frame causes; see docs/internals/rounds.md. The
 // mode is stored in the two highest bits of FrameHeader::timers.
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 
 namespace foreshard::sql {
 

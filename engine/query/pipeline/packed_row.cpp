@@ -4,7 +4,7 @@
 #include "engine/common/base/check.h"
 #include "engine/common/base/short_copy.h"
 #include "engine/common/base/split_mix.h"
-#include "engine/common/model/key_hashes.h"
+#include "engine/common/model/rows/key_hashes.h"
 #include "engine/common/wire/little_endian.h"
 
 #include <utility>

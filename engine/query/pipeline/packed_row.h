@@ -1,7 +1,7 @@
 #pragma once
 // Single rows as bytes, for keys and state. Equal values have equal bytes; see FORMAT.md.
 #include "engine/common/base/byte_arena.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/query/pipeline/row_batch.h"
 
 #include <memory>

@@ -1,8 +1,8 @@
 #include "engine/query/pipeline/plan_check.h"
 
 #include "engine/common/base/overloaded.h"
-#include "engine/common/model/event_time.h"
-#include "engine/common/model/time_zone.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/common/model/job/time_zone.h"
 #include "engine/query/pipeline/change_rows.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/row_batch.h"

@@ -1,7 +1,7 @@
 #include "engine/query/pipeline/plan_codec.h"
 
-#include "engine/common/model/cell.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/rows/cell.h"
 #include "engine/query/pipeline/plan_check.h"
 #include "engine/query/pipeline/star_join.h"
 

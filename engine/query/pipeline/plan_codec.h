@@ -1,7 +1,7 @@
 #pragma once
 // The stored form of a plan; see FORMAT.md. It is the code of a stream's operator `pipeline`.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/query/pipeline/plan.h"
 
 #include <memory>

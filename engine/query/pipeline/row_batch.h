@@ -1,9 +1,9 @@
 #pragma once
 // RowBatch is a changelog of typed rows, stored by column. Texts are views into bytes that the
 // holder of the batch keeps alive.
-#include "engine/common/model/event_time.h"
-#include "engine/common/model/sparse_column.h"
-#include "engine/common/model/text_column.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/common/model/rows/sparse_column.h"
+#include "engine/common/model/rows/text_column.h"
 #include "engine/query/pipeline/data_type.h"
 
 #include <span>

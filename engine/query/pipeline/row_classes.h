@@ -1,7 +1,7 @@
 #pragma once
 // Tells the rows of a stage apart by input, kind of change and size. Nodes measure what each class
 // costs, so the edge can price rows before a node has seen them. Pure.
-#include "engine/common/model/record_cost.h"
+#include "engine/common/model/rows/record_cost.h"
 #include "engine/query/pipeline/row_batch.h"
 
 namespace foreshard::sql {

@@ -1,7 +1,7 @@
 #pragma once
 // The stages of a plan as the status shows them, without figures.
-#include "engine/common/model/source_snapshot.h"
-#include "engine/common/model/stage_snapshot.h"
+#include "engine/common/model/status/source_snapshot.h"
+#include "engine/common/model/status/stage_snapshot.h"
 #include "engine/query/pipeline/plan.h"
 
 namespace foreshard::sql {

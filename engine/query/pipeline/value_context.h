@@ -1,7 +1,7 @@
 #pragma once
 // What evaluating expressions and aggregates needs besides the rows.
 #include "engine/common/base/byte_arena.h"
-#include "engine/common/model/text_column.h"
+#include "engine/common/model/rows/text_column.h"
 
 #include <string>
 

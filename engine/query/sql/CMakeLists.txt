@@ -2,22 +2,22 @@
 find_library(PG_QUERY_LIBRARY pg_query REQUIRED)
 fs_compile_quickly()
 fs_add_module(engine_sql
-    SOURCES bind_expression.cpp bind_from.cpp bind_query.cpp bind_sets.cpp bind_statement.cpp
-        bind_type.cpp bind_where.cpp bind_windows.cpp branch.cpp build_stages.cpp catalog.cpp
-        change_rules.cpp choose_join.cpp choose_operators.cpp clock_filter.cpp collecting_calls.cpp
-        compile.cpp compile_query.cpp decorrelate.cpp follow_clock.cpp job_zone.cpp
-        dialect.cpp explain.cpp fuse_stages.cpp graph.cpp grouping_sets.cpp needed_columns.cpp
-        order_joins.cpp problem.cpp push_filters.cpp query_calls.cpp relation.cpp sql_function.cpp
-        subquery.cpp supported_syntax.cpp syntax.cpp table_definition.cpp terms.cpp timeline.cpp
-        parameter_types.cpp tokens.cpp
-        bind_call.cpp dialect_warnings.cpp postgres_aggregates.cpp postgres_calls.cpp
-        postgres_casts.cpp postgres_times.cpp
-        bind_nested.cpp nested_types.cpp postgres_arrays.cpp
-        foreign_calls.cpp foreign_comparisons.cpp place_functions.cpp
-        flat_rows.cpp join_costs.cpp join_tree.cpp optimize.cpp row_estimates.cpp share_joins.cpp
-        share_subplans.cpp join_small_tables.cpp
-        listed_row_calls.cpp row_functions.cpp row_values.cpp
-        array_query.cpp derived_aggregates.cpp frame_joins.cpp recursion.cpp window_calls.cpp window_frames.cpp
-        composed_functions.cpp composed_times.cpp
+    SOURCES binding/bind_expression.cpp binding/bind_from.cpp binding/bind_query.cpp binding/bind_sets.cpp binding/bind_statement.cpp
+        binding/bind_type.cpp binding/bind_where.cpp binding/bind_windows.cpp planning/branch.cpp planning/build_stages.cpp catalog.cpp
+        planning/change_rules.cpp planning/choose_join.cpp planning/choose_operators.cpp planning/clock_filter.cpp functions/collecting_calls.cpp
+        compile.cpp compile_query.cpp binding/decorrelate.cpp planning/follow_clock.cpp job_zone.cpp
+        dialect.cpp explain.cpp planning/fuse_stages.cpp graph.cpp binding/grouping_sets.cpp planning/needed_columns.cpp
+        planning/order_joins.cpp problem.cpp planning/push_filters.cpp functions/query_calls.cpp binding/relation.cpp functions/sql_function.cpp
+        binding/subquery.cpp supported_syntax.cpp syntax.cpp binding/table_definition.cpp binding/terms.cpp planning/timeline.cpp
+        binding/parameter_types.cpp tokens.cpp
+        binding/bind_call.cpp dialect_warnings.cpp functions/postgres_aggregates.cpp functions/postgres_calls.cpp
+        functions/postgres_casts.cpp functions/postgres_times.cpp
+        binding/bind_nested.cpp binding/nested_types.cpp functions/postgres_arrays.cpp
+        functions/foreign_calls.cpp functions/foreign_comparisons.cpp planning/place_functions.cpp
+        binding/flat_rows.cpp planning/join_costs.cpp planning/join_tree.cpp planning/optimize.cpp planning/row_estimates.cpp planning/share_joins.cpp
+        planning/share_subplans.cpp planning/join_small_tables.cpp
+        functions/listed_row_calls.cpp functions/row_functions.cpp functions/row_values.cpp
+        functions/array_query.cpp functions/derived_aggregates.cpp planning/frame_joins.cpp binding/recursion.cpp functions/window_calls.cpp functions/window_frames.cpp
+        functions/composed_functions.cpp functions/composed_times.cpp
     DEPENDS fs_engine_pipeline_operators
     PRIVATE_DEPENDS fs_engine_format nlohmann_json::nlohmann_json ${PG_QUERY_LIBRARY})

@@ -3,7 +3,7 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/sql_state.h"
-#include "engine/query/sql/bind_call.h"
+#include "engine/query/sql/binding/bind_call.h"
 
 namespace foreshard::sql::planner {
 

@@ -1,7 +1,7 @@
 #pragma once
 // What the statements so far have declared, and the graph that their queries share.
-#include "engine/query/sql/sql_function.h"
-#include "engine/query/sql/table_definition.h"
+#include "engine/query/sql/binding/table_definition.h"
+#include "engine/query/sql/functions/sql_function.h"
 
 #include <memory>
 

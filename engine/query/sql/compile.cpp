@@ -1,12 +1,12 @@
 #include "engine/query/sql/compile.h"
 
-#include "engine/query/sql/bind_expression.h"
-#include "engine/query/sql/bind_statement.h"
+#include "engine/query/sql/binding/bind_expression.h"
+#include "engine/query/sql/binding/bind_statement.h"
 #include "engine/query/sql/dialect.h"
-#include "engine/query/sql/follow_clock.h"
-#include "engine/query/sql/foreign_comparisons.h"
-#include "engine/query/sql/optimize.h"
-#include "engine/query/sql/place_functions.h"
+#include "engine/query/sql/functions/foreign_comparisons.h"
+#include "engine/query/sql/planning/follow_clock.h"
+#include "engine/query/sql/planning/optimize.h"
+#include "engine/query/sql/planning/place_functions.h"
 
 namespace foreshard::sql {
 namespace planner {

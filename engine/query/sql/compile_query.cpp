@@ -1,13 +1,13 @@
 #include "engine/query/sql/compile_query.h"
 
-#include "engine/query/sql/array_query.h"
-#include "engine/query/sql/bind_expression.h"
-#include "engine/query/sql/bind_query.h"
-#include "engine/query/sql/bind_statement.h"
-#include "engine/query/sql/follow_clock.h"
-#include "engine/query/sql/foreign_comparisons.h"
-#include "engine/query/sql/parameter_types.h"
-#include "engine/query/sql/recursion.h"
+#include "engine/query/sql/binding/bind_expression.h"
+#include "engine/query/sql/binding/bind_query.h"
+#include "engine/query/sql/binding/bind_statement.h"
+#include "engine/query/sql/binding/parameter_types.h"
+#include "engine/query/sql/binding/recursion.h"
+#include "engine/query/sql/functions/array_query.h"
+#include "engine/query/sql/functions/foreign_comparisons.h"
+#include "engine/query/sql/planning/follow_clock.h"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "engine/query/sql/dialect.h"
 
-#include "engine/query/sql/nested_types.h"
+#include "engine/query/sql/binding/nested_types.h"
 
 #include <algorithm>
 

@@ -2,8 +2,8 @@
 
 #include "engine/query/pipeline/scalar/postgres_functions.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/sql/functions/postgres_rules.h"
 #include "engine/query/sql/job_zone.h"
-#include "engine/query/sql/postgres_rules.h"
 
 #include <algorithm>
 

@@ -7,7 +7,7 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/star_join.h"
-#include "engine/query/sql/branch.h"
+#include "engine/query/sql/planning/branch.h"
 
 namespace foreshard::sql::planner {
 namespace {

@@ -1,8 +1,8 @@
 #pragma once
 // The logical plan: a graph of relational operations. The binder builds it, the passes at the end
 // of this file refine it, and buildStages() turns it into a Plan.
+#include "engine/query/sql/binding/terms.h"
 #include "engine/query/sql/problem.h"
-#include "engine/query/sql/terms.h"
 
 #include <deque>
 

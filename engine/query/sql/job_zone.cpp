@@ -1,10 +1,10 @@
 #include "engine/query/sql/job_zone.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/time_format.h"
 #include "engine/query/pipeline/scalar/value_text.h"
-#include "engine/query/sql/follow_clock.h"
+#include "engine/query/sql/planning/follow_clock.h"
 
 #include <algorithm>
 

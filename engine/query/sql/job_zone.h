@@ -1,7 +1,7 @@
 #pragma once
 // Applies SET time_zone to expressions. An empty zone changes nothing.
+#include "engine/query/sql/binding/terms.h"
 #include "engine/query/sql/problem.h"
-#include "engine/query/sql/terms.h"
 
 namespace foreshard::sql::planner {
 

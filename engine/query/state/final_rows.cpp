@@ -1,6 +1,6 @@
 #include "engine/query/state/final_rows.h"
 
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/common/wire/output_codec.h"
 

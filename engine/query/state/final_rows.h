@@ -6,9 +6,9 @@
 // thread.
 #include "engine/common/base/result.h"
 #include "engine/common/base/shared_bytes.h"
-#include "engine/common/model/cell.h"
-#include "engine/common/model/operator_figures.h"
-#include "engine/common/model/stage_snapshot.h"
+#include "engine/common/model/rows/cell.h"
+#include "engine/common/model/status/operator_figures.h"
+#include "engine/common/model/status/stage_snapshot.h"
 #include "engine/query/state/spilled_rows.h"
 
 #include <functional>

@@ -1,7 +1,7 @@
 #include "engine/query/state/key_table.h"
 
 #include "engine/common/base/check.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 
 #include <algorithm>
 #include <bit>

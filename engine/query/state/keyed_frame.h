@@ -2,9 +2,9 @@
 // What a built-in operator is given of a frame: its columns, and the state of each data record's
 // key. An operator writes its logic once, for a `Record` that is a ColumnRecord or a ViewRecord.
 // Pure.
-#include "engine/common/model/job.h"
-#include "engine/common/model/more_values.h"
-#include "engine/common/model/record_columns.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/rows/more_values.h"
+#include "engine/common/model/rows/record_columns.h"
 #include "engine/query/state/key_table.h"
 
 #include <span>

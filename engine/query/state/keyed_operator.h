@@ -5,9 +5,9 @@
 // state of its key. It must be a function of what it is given (state, record, time): then a shard
 // that is restored and replayed has the same state, byte for byte, and puts out the same rows.
 #include "engine/common/base/result.h"
-#include "engine/common/model/cell.h"
-#include "engine/common/model/operator_figures.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/cell.h"
+#include "engine/common/model/status/operator_figures.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/common/wire/little_endian.h"
 
 #include <algorithm>

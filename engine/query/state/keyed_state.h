@@ -7,7 +7,7 @@
 #include "engine/common/base/result.h"
 #include "engine/common/base/shared_bytes.h"
 #include "engine/common/model/assignment.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/query/state/final_rows.h"
 #include "engine/query/state/key_table.h"
 #include "engine/query/state/key_totals.h"

@@ -1,6 +1,6 @@
 // The part of KeyedState that applies whole frames: it looks up all keys first, so that their
 // memory arrives together, and does the bookkeeping once for each key instead of each record.
-#include "engine/common/model/key_hashes.h"
+#include "engine/common/model/rows/key_hashes.h"
 #include "engine/query/state/key_changes.h"
 #include "engine/query/state/key_emitter.h"
 #include "engine/query/state/keyed_frame.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Where the rows of a shard's operators go.
 #include "engine/common/base/ids.h"
-#include "engine/common/model/cell.h"
+#include "engine/common/model/rows/cell.h"
 
 #include <vector>
 

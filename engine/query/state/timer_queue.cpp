@@ -1,6 +1,6 @@
 #include "engine/query/state/timer_queue.h"
 
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 
 #include <algorithm>
 

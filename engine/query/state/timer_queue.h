@@ -3,7 +3,7 @@
 // key's hash, so that ordering them looks at no entry. New timers enter a heap, which is merged
 // into a sorted list when many fire: the list tells which states to prefetch. A timer that its key
 // no longer wants stays until its turn. Used on one thread.
-#include "engine/common/model/operator_figures.h"
+#include "engine/common/model/status/operator_figures.h"
 #include "engine/query/state/key_table.h"
 #include "engine/query/state/keyed_operator.h"
 

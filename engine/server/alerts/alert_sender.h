@@ -1,6 +1,7 @@
 #pragma once
-// Delivers one notification to a webhook or a command. docs/operating/alerts.md describes the JSON.
-#include "engine/common/model/diagnosis.h"
+// Delivers one notification to a webhook or a command. docs/appendix/monitoring.md describes the
+// JSON.
+#include "engine/common/model/status/diagnosis.h"
 #include "engine/server/alerts/alert_settings.h"
 
 #include <atomic>

@@ -1,6 +1,6 @@
 #include "engine/server/alerts/alert_settings.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>

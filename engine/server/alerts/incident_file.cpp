@@ -1,7 +1,7 @@
 #include "engine/server/alerts/incident_file.h"
 
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/env/real/posix_io.h"
-#include "engine/common/env/real/private_file.h"
 
 #include <algorithm>
 #include <cstdio>

@@ -1,6 +1,6 @@
 #pragma once
 // The folder of a backup (FORMAT.md). Calls block.
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/connectors/sink/sink_uri.h"
 

@@ -1,7 +1,7 @@
 #include "engine/server/backup/catalog_backup.h"
 
 #include "engine/cluster/jobs/catalog_keeper.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/server/catalog/catalog_script.h"
 #include "engine/storage/control_log/single_control_log.h"

@@ -1,5 +1,6 @@
 #include "engine/server/backup/cluster_backup.h"
 
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/directory/sink_binding.h"
@@ -122,7 +123,7 @@ Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
 
 namespace {
 
-Status backUpDeployedJob(const ClusterBackup& request)
+Status backUpState(const ClusterBackup& request)
 {
     const Roster& roster = request.here.roster;
     if (awaitsUpgrade(roster))
@@ -144,6 +145,13 @@ Status backUpDeployedJob(const ClusterBackup& request)
     if (!status.ok() && asked && request.stops)
         request.say("the sources may be stopped: `foreshard cluster resume` starts them again");
     return status;
+}
+
+Status backUpDeployedJob(const ClusterBackup& request)
+{
+    FS_TRY_STATUS(backUpState(request));
+    if (request.words.sql.empty()) return {};
+    return writePrivate(DataDirectory(request.to).at(kBackupStatements), request.words.sql + '\n');
 }
 
 Status createBackupFolder(const std::string& path)

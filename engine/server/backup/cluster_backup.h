@@ -6,6 +6,9 @@
 
 namespace foreshard {
 
+// The job's SQL in the folder of a backup.
+inline constexpr char kBackupStatements[] = "job.sql";
+
 struct ClusterBackup {
     MachineFolder folder;
     Membership here;

@@ -2,8 +2,8 @@
 
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/worker_pool.h"
-#include "engine/common/model/job_rules.h"
-#include "engine/common/model/job_traits.h"
+#include "engine/common/model/job/job_rules.h"
+#include "engine/common/model/job/job_traits.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
@@ -19,7 +19,7 @@
 #include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/checkpoint_upload.h"
 #include "engine/server/partition/partition_options.h"
-#include "engine/server/partition/worker_losses.h"
+#include "engine/server/partition/worker/worker_losses.h"
 #include "engine/server/seeding/log_seeding.h"
 
 #include <thread>

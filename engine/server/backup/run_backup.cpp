@@ -119,8 +119,8 @@ Status backUpRun(const std::string& data, const std::string& to)
 {
     PosixDisk disk;
     if (!holdsRun({data}) || !refusePartitioned(disk, data).ok())
-        return Error{Errc::kInvalid, data + " is not the data directory of a run"}.withAdvice(
-            "for a machine of a cluster, use `foreshard cluster backup`");
+        return Error{Errc::kInvalid, data + " is not the data directory of a run or a cluster"}
+            .withAdvice("pass that directory as --data");
     FS_TRY_STATUS(prepareDataFormat(data));
     return backUpJobFolder(data, to);
 }
@@ -147,7 +147,7 @@ Result<std::shared_ptr<SavedJob>> openRunBackup(const std::string& from)
     FS_TRY(SavedJob job, SavedJob::open(from));
     if (job.partitions != 0)
         return Error{Errc::kInvalid, from + " is the backup of a cluster"}.withAdvice(
-            "use `foreshard cluster init --from`");
+            "use `foreshard restore`");
     if (job.lock)
         return Error{Errc::kInvalid, from + " is a data directory, not a backup"}.withAdvice(
             "pass the folder that `backup --to` has written");

@@ -1,6 +1,6 @@
 #include "engine/server/backup/run_retirement.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/server/machine/take_over.h"

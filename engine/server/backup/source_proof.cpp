@@ -1,6 +1,6 @@
 #include "engine/server/backup/source_proof.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/drivers/sources.h"

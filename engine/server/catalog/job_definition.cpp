@@ -1,6 +1,6 @@
 #include "engine/server/catalog/job_definition.h"
 
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 
 #include <charconv>
 #include <set>

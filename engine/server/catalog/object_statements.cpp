@@ -1,7 +1,7 @@
 #include "engine/common/env/real/system_random.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/server/catalog/statements.h"
-#include "engine/server/pgwire/system_tables.h"
+#include "engine/server/pgwire/catalog/system_tables.h"
 
 namespace foreshard::catalog {
 namespace {

@@ -1,4 +1,4 @@
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/server/catalog/row_builder.h"
 #include "engine/server/catalog/statements.h"

@@ -99,7 +99,7 @@ Status StatementScope::checkUnreserved(const ObjectPlace& place, ObjectKind kind
     if (view == nullptr || catalog.find(view->oid) != nullptr) return {};
     return errorAt(at, SqlState::kDuplicateTable,
                    "view \"" + view->name + "\" belongs to the deployed job",
-                   "change that job with `foreshard ctl job deploy`, or use another name");
+                   "change that job with `foreshard deploy`, or use another name");
 }
 
 Status StatementScope::checkMayDefine() const

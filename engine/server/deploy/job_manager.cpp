@@ -39,7 +39,7 @@ std::string taskTitle(const ManageJobCommand& command)
         case JobAction::kBackUp:
             return "back up the job";
         case JobAction::kStop:
-            return "stop the job";
+            return "pause the job";
         case JobAction::kResume:
             return "resume the job";
         case JobAction::kRunStatements:
@@ -260,7 +260,7 @@ private:
         if (!createsVersion(asked.action)) return {};
         // A failing partition cannot resume.
         if (phase() == JobPhase::kStopped && !hasFailingPartition(port_.view))
-            return Error{Errc::kInvalid, "the job is stopped"}.withAdvice("resume it first");
+            return Error{Errc::kInvalid, "the job is paused"}.withAdvice("resume it first");
         const JobVersion& current = versions_.current().shown;
         if (asked.fromVersion == current.number) return {};
         return Error{Errc::kStale, "the job has changed meanwhile"}.withAdvice(
@@ -474,7 +474,7 @@ std::unique_ptr<CoordinatorService> makeNoJobGate(const CoordinatorPort& port)
 Error noJobYet()
 {
     return Error{Errc::kNotFound, "the cluster has no job yet"}.withAdvice(
-        "deploy one in the console, or with `foreshard ctl job deploy`");
+        "deploy one in the console, or with `foreshard deploy`");
 }
 
 }  // namespace foreshard

@@ -1,8 +1,8 @@
 #include "engine/server/deploy/task_folder.h"
 
-#include "engine/common/env/real/lock_probe.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/lock_probe.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/env/real/files/private_file.h"
 
 #include <charconv>
 #include <filesystem>

@@ -1,7 +1,7 @@
 #include "engine/server/deploy/task_runner.h"
 
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/files/lock_probe.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/server/deploy/task_folder.h"

@@ -1,7 +1,7 @@
 #include "engine/server/diagnosis/diagnosis_core.h"
 
-#include "engine/common/model/finding_codes.h"
 #include "engine/common/model/spoken_numbers.h"
+#include "engine/common/model/status/finding_codes.h"
 #include "engine/server/diagnosis/lag_cause.h"
 
 #include <algorithm>
@@ -38,7 +38,7 @@ std::string idleReason(const ClusterSnapshot& status)
                    : "No job yet";
     if (status.state == EngineState::kDone) return status.source.end ? "Finished" : "Stopped";
     if (isBeingChanged(status)) return "Being changed";
-    if (status.job.phase == JobPhase::kStopped) return "Stopped";
+    if (status.job.phase == JobPhase::kStopped) return "Paused";
     return status.state == EngineState::kStarting ? "Starting" : "";
 }
 

@@ -1,10 +1,10 @@
 #include "engine/server/diagnosis/fault_rules.h"
 
-#include "engine/common/model/finding_codes.h"
-#include "engine/common/model/machine_silence.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/scaling/recovery_target.h"
 #include "engine/common/model/spoken_numbers.h"
+#include "engine/common/model/status/finding_codes.h"
+#include "engine/common/model/status/machine_silence.h"
 #include "engine/server/diagnosis/lag_cause.h"
 
 #include <algorithm>

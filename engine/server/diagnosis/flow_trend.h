@@ -1,6 +1,6 @@
 #pragma once
 // FlowTrend remembers the counters of the last statuses, for the rules that need a rate. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <deque>
 #include <map>

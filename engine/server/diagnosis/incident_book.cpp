@@ -1,9 +1,9 @@
 #include "engine/server/diagnosis/incident_book.h"
 
-#include "engine/common/model/event_time.h"
-#include "engine/common/model/finding_codes.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/model/scaling/field_codec.h"
 #include "engine/common/model/spoken_numbers.h"
+#include "engine/common/model/status/finding_codes.h"
 
 #include <algorithm>
 

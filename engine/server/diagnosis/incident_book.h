@@ -2,7 +2,7 @@
 // IncidentBook folds alerts into incidents, and knows which of them still need a notification.
 // Every machine of a cluster has a copy, and copies can be merged in any order. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/diagnosis.h"
+#include "engine/common/model/status/diagnosis.h"
 
 #include <optional>
 #include <span>

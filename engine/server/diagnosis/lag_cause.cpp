@@ -1,9 +1,9 @@
 #include "engine/server/diagnosis/lag_cause.h"
 
-#include "engine/common/model/finding_codes.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/spoken_numbers.h"
-#include "engine/common/model/time_shares.h"
+#include "engine/common/model/status/finding_codes.h"
+#include "engine/common/model/status/time_shares.h"
 
 namespace foreshard {
 namespace {

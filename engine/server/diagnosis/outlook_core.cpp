@@ -1,7 +1,7 @@
 #include "engine/server/diagnosis/outlook_core.h"
 
-#include "engine/common/model/finding_codes.h"
 #include "engine/common/model/spoken_numbers.h"
+#include "engine/common/model/status/finding_codes.h"
 
 #include <cmath>
 #include <limits>

@@ -1,8 +1,8 @@
 #include "engine/server/diagnosis/resource_outlooks.h"
 
-#include "engine/common/model/finding_codes.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/spoken_numbers.h"
+#include "engine/common/model/status/finding_codes.h"
 
 namespace foreshard {
 namespace {

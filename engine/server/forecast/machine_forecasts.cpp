@@ -1,7 +1,7 @@
 #include "engine/server/forecast/machine_forecasts.h"
 
 #include "engine/common/env/real/helper_thread.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/server/host/clock_option.h"
 #include "engine/server/host/program_paths.h"
 #include "engine/server/machine/elastic_machine.h"

@@ -1,6 +1,6 @@
 #include "engine/server/forecast/supervised_predictor.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/env/zmq/zmq_network.h"

@@ -1,10 +1,10 @@
 #include "engine/server/generation/generation_note.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/wire/varint.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/repository/open_repository.h"
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/server/partition/partition_options.h"

@@ -1,6 +1,6 @@
 #include "engine/server/host/autoscale_options.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/connectors/format/field_values.h"
 
 #include <charconv>

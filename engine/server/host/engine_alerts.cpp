@@ -2,7 +2,7 @@
 
 #include "engine/common/base/report_rest.h"
 #include "engine/common/env/real/time_account.h"
-#include "engine/common/model/finding_codes.h"
+#include "engine/common/model/status/finding_codes.h"
 #include "engine/server/alerts/alert_monitor.h"
 #include "engine/server/diagnosis/lag_cause.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 // What an engine in one process and the machines of a cluster have in common.
 #include "engine/common/env/operator_watch.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/zmq/zmq_network.h"
 
 #include <cstdint>

@@ -8,7 +8,7 @@
 #include "engine/storage/consensus/member_door.h"
 #include "engine/job/directory/open_directory.h"
 #include "engine/common/env/real/mapped_witness.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/side_thread.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/real/system_random.h"

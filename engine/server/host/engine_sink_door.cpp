@@ -1,7 +1,7 @@
 #include "engine/server/host/engine_sink_door.h"
 
 #include "engine/common/base/crc32c.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/common/wire/codec.h"
 

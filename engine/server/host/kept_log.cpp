@@ -2,7 +2,7 @@
 
 #include "engine/common/env/real/posix_io.h"
 #include "engine/common/env/real/strand_thread.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "engine/server/host/load_transfer.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/control/memory/capacity_clock.h"
 #include "engine/control/memory/load_history.h"
 #include "engine/forecast/capacity/load_trace.h"
@@ -21,7 +21,7 @@ Result<Answer> answerTo(const EngineRequest& request, CommandBody body)
 {
     FS_TRY(Message message, request(std::move(body)));
     const auto* reply = std::get_if<CommandReply>(&message);
-    if (reply != nullptr && !reply->ok) return Error{reply->code, reply->message};
+    if (reply != nullptr && !reply->ok) return reply->error();
     return std::get<Answer>(std::move(message));
 }
 

@@ -2,7 +2,7 @@
 
 #include "engine/server/host/program_paths.h"
 #include "engine/common/env/real/cage.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/forecast/predict/torch_forecaster.h"
 
 #include <memory>

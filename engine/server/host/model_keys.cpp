@@ -1,8 +1,8 @@
 #include "engine/server/host/model_keys.h"
 
 #include "engine/server/host/predictor_model.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/forecast/predict/torch_forecaster.h"
 
 #include <filesystem>

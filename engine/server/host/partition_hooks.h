@@ -1,7 +1,7 @@
 #pragma once
 // What a worker of a cluster adds to its engine. Such an engine is never closed: the
 // worker exits instead.
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/zmq/zmq_network.h"
 #include "engine/connectors/sink/sink_driver.h"
 #include "engine/job/assembly/engine_parts.h"

@@ -1,8 +1,8 @@
 #include "engine/server/host/pipeline_options.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/lookup/lookup_tables.h"

@@ -1,6 +1,6 @@
 #pragma once
 // Measures the processor time, memory and disk space that the Machines tab shows.
-#include "engine/common/model/machine_snapshot.h"
+#include "engine/common/model/status/machine_snapshot.h"
 
 #include <chrono>
 #include <mutex>

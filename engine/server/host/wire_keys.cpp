@@ -2,7 +2,7 @@
 
 #include "engine/common/base/hex.h"
 #include "engine/common/env/real/posix_io.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/private_file.h"
 
 #include <algorithm>
 #include <fcntl.h>

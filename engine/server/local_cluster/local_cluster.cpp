@@ -3,8 +3,8 @@
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/env/real/environment.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/env/real/posix_io.h"
-#include "engine/common/env/real/private_file.h"
 #include "engine/server/deploy/task_folder.h"
 #include "engine/server/host/program_paths.h"
 #include "engine/server/local_cluster/launcher.h"
@@ -77,7 +77,7 @@ private:
         if (running && isFirst && !(controls_.pgListen + controls_.httpListen).empty())
             controls_.warn(std::string(controls_.pgListen.empty() ? "--http-listen" : "--pg-listen")
                            + " is not applied: " + service.name
-                           + " is already running: run `foreshard cluster down` first");
+                           + " is already running: run `foreshard stop` first");
         if (running) return {};
         std::vector<std::string> command{commandLineProgram(), "serve", "--data",
                                          folder_.machine(index).path};
@@ -93,8 +93,8 @@ private:
         std::string address = controls_.pgListen;
         const bool lacksLogin =
             !address.empty() && environmentValue("FORESHARD_PG_PASSWORD").empty();
-        if (stored_.roster.awaitsJob || !controls_.httpListen.empty() || lacksLogin
-            || LocalLogin::read(folder_)) {
+        if (stored_.roster.awaitsJob || controls_.servesSql || !controls_.httpListen.empty()
+            || lacksLogin || LocalLogin::read(folder_)) {
             FS_TRY(login_, LocalLogin::prepare(folder_, address));
             address = login_.address;
             command.insert(command.end(), {"--pg-operators", LocalLogin::operatorsFile(folder_)});

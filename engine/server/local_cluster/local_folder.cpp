@@ -1,7 +1,7 @@
 #include "engine/server/local_cluster/local_folder.h"
 
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/model/data_directory.h"
 
 #include <filesystem>
@@ -52,7 +52,7 @@ Result<bool> LocalFolder::isInUse() const
     if (!error && std::filesystem::exists(path + kCommandLock, error)) return true;
     return Error{Errc::kInvalid,
                  "use " + path + ": "
-                     + (error ? error.message() : "it was not created by `foreshard cluster up`")}
+                     + (error ? error.message() : "it was not created by `foreshard start`")}
         .withAdvice("pass another folder as --data");
 }
 
@@ -67,9 +67,9 @@ Result<std::shared_ptr<void>> LocalFolder::lock(const LocalControls& controls) c
         Result<std::shared_ptr<void>> held = disk.lock(path + kCommandLock);
         if (held.ok() || held.error().code != Errc::kBusy) return held;
         if (controls.stopAsked() || std::chrono::steady_clock::now() >= deadline)
-            return Error{Errc::kBusy, "another `cluster up` or `cluster down` is using " + path}
-                .withAdvice("try again when that command has finished");
-        if (first) controls.warn("waiting for another `cluster up` or `cluster down`");
+            return Error{Errc::kBusy, "another `start` or `stop` is using " + path}.withAdvice(
+                "try again when that command has finished");
+        if (first) controls.warn("waiting for another `start` or `stop`");
     }
 }
 

@@ -1,7 +1,7 @@
 #include "engine/server/local_cluster/local_login.h"
 
 #include "engine/common/base/hex.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/env/zmq/key_folder.h"
 
 #include <charconv>

@@ -1,6 +1,6 @@
 #include "engine/server/local_cluster/local_service.h"
 
-#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/files/lock_probe.h"
 #include "engine/common/env/real/posix_io.h"
 
 #include <cerrno>

@@ -19,6 +19,7 @@ struct LocalControls {
     std::string pgListen = {};        // for the first machine
     bool keepsFailing = false;        // a failing partition does not fail the start
     std::string httpListen = {};      // for the first machine
+    bool servesSql = false;           // the first machine has a PostgreSQL port even with a job
 };
 
 struct LocalService {

@@ -1,7 +1,7 @@
 #pragma once
 // Decides from a status whether a cluster has started. Pure.
 #include "engine/common/model/cluster.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 namespace foreshard {
 

@@ -1,6 +1,6 @@
 #include "engine/server/machine/checkpoint_upload.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/repository.h"
 #include "engine/connectors/repository/open_repository.h"

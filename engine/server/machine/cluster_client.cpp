@@ -3,8 +3,8 @@
 #include "engine/server/host/wire_keys.h"
 #include "engine/cluster/membership/machine_table.h"
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/env/zmq/zmq_network.h"
@@ -122,7 +122,7 @@ Status tellLeader(const MachineFolder& folder, const Command& command, Nanos pat
         const Result<Message> message = decode(bytes);
         const auto* reply = message.ok() ? std::get_if<CommandReply>(&*message) : nullptr;
         if (reply == nullptr || (!reply->ok && reply->code == Errc::kBusy)) return std::nullopt;
-        return reply->ok ? Status{} : Error{reply->code, reply->message};
+        return reply->ok ? Status{} : reply->error();
     };
     FS_TRY(const std::optional<Status> outcome,
            ask<Status>({}, {{folder.localEndpoint()}}, encode(command), patience, read));

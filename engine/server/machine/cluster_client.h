@@ -4,7 +4,7 @@
 #include "engine/server/machine/machine_folder.h"
 #include "engine/server/machine/token.h"
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 namespace foreshard {
 

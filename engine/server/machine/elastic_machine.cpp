@@ -1,9 +1,9 @@
 #include "engine/server/machine/elastic_machine.h"
 
 #include "engine/common/base/hex.h"
-#include "engine/common/env/real/directory_owner.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/directory_owner.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/model/endpoint.h"
 #include "engine/server/host/wire_keys.h"
 #include "engine/server/machine/cluster_client.h"

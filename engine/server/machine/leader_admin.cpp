@@ -2,9 +2,10 @@
 
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/membership/succession.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/env/real/crash_handler.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/server/host/wire_keys.h"
 #include "engine/server/machine/token.h"
 
@@ -60,7 +61,7 @@ void LeaderAdmin::invite(std::function<void(const Result<std::string>&)> done)
 Status LeaderAdmin::checkRemoval(const std::string& machine) const
 {
     const Machine* const found = machineNamed(keeper_.roster(), machine);
-    if (found == nullptr) return Error{Errc::kNotFound, "there is no such machine: check the name"};
+    if (found == nullptr) return errorOf(ErrorReason::kNoSuchMachine);
     FS_TRY_STATUS(changed(keeper_.roster(), self_.key, LeaveAsked{machine}, 0));
     if (found->key == self_.key)
         return Error{Errc::kBusy, "this machine is the leader: let another one take over first"};

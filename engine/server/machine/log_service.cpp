@@ -1,6 +1,7 @@
 #include "engine/server/machine/log_service.h"
 
 #include "engine/cluster/membership/roster_core.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/wire/codec.h"
 #include "engine/control/view/command_reply.h"
@@ -24,7 +25,7 @@ public:
         if (request == nullptr) return false;
         FS_TRY_STATUS(checkMayReadLogs(client));
         if (machineNamed(port_.keeper.roster(), request->machine) == nullptr)
-            return Error{Errc::kNotFound, "there is no such machine: check the name"};
+            return errorOf(ErrorReason::kNoSuchMachine);
         if (waiting_.size() >= kLogRequestsMax)
             return Error{Errc::kBusy, "read the log: too many requests are waiting: try again"};
         Command relayed = command;

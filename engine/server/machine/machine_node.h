@@ -4,7 +4,7 @@
 #include "engine/common/base/log.h"
 #include "engine/cluster/nodes/hosted_node.h"
 #include "engine/common/env/real/mapped_witness.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/quota_strand.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/control/view/silence.h"

@@ -2,7 +2,7 @@
 
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/files/lock_probe.h"
 #include "engine/storage/consensus/role_text.h"
 
 #include <thread>

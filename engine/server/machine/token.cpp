@@ -3,7 +3,7 @@
 #include "engine/common/base/crc32c.h"
 #include "engine/common/base/hex.h"
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/model/endpoint.h"
 #include "engine/common/model/peer_key.h"
 

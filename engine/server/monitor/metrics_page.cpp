@@ -1,7 +1,7 @@
 #include "engine/server/monitor/metrics_page.h"
 
 #include "engine/common/model/plain_text.h"
-#include "engine/common/model/time_shares.h"
+#include "engine/common/model/status/time_shares.h"
 
 #include <algorithm>
 #include <array>

@@ -5,7 +5,7 @@
 // What is counted since this start is a counter. What is counted over the whole stream is a gauge:
 // it falls back to a checkpoint in a recovery, which Prometheus would take for a start from zero.
 #include "engine/common/env/real/process_stats.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <string>
 

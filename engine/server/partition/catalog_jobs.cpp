@@ -1,6 +1,6 @@
 #include "engine/server/partition/catalog_jobs.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_kinds.h"

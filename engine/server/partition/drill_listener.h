@@ -4,7 +4,7 @@
 #include "engine/cluster/overview/drill_driver.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/common/env/real/crash_handler.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/wire/varint.h"
 #include "engine/server/machine/machine_folder.h"
 

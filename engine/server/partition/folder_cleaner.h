@@ -2,7 +2,7 @@
 // FolderCleaner deletes the directories of partitions that have moved to another machine. It keeps
 // a directory while a return would be likely, as in a rolling restart, and until the leader
 // confirms that every partition is running. Lives as long as the generation.
-#include "engine/server/partition/worker_processes.h"
+#include "engine/server/partition/worker/worker_processes.h"
 
 namespace foreshard {
 

@@ -7,7 +7,7 @@
 #include "engine/server/forecast/machine_forecasts.h"
 #include "engine/server/partition/folder_cleaner.h"
 #include "engine/server/partition/repairs.h"
-#include "engine/server/partition/worker_processes.h"
+#include "engine/server/partition/worker/worker_processes.h"
 
 namespace foreshard {
 

@@ -1,8 +1,8 @@
 #include "engine/server/partition/machine_alerts.h"
 
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/common/model/finding_codes.h"
-#include "engine/common/model/machine_silence.h"
+#include "engine/common/model/status/finding_codes.h"
+#include "engine/common/model/status/machine_silence.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/senders.h"

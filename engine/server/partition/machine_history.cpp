@@ -4,7 +4,7 @@
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/env/real/background_priority.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/machine_silence.h"
+#include "engine/common/model/status/machine_silence.h"
 #include "engine/server/host/history_file.h"
 
 namespace foreshard {

@@ -1,6 +1,6 @@
 #include "engine/server/partition/measured_reread.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/system_random.h"
 
 #include <filesystem>

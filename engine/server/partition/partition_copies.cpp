@@ -1,7 +1,7 @@
 #include "engine/server/partition/partition_copies.h"
 
 #include "engine/cluster/partition/repair/repair_driver.h"
-#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/files/lock_probe.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/job/archive/archive.h"
 #include "engine/server/machine/cluster_client.h"

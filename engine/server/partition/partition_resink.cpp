@@ -1,6 +1,6 @@
 #include "engine/server/partition/partition_resink.h"
 
-#include "engine/common/env/real/lock_probe.h"
+#include "engine/common/env/real/files/lock_probe.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/sink/partition_sink.h"
@@ -9,7 +9,7 @@
 #include "engine/job/directory/sink_name.h"
 #include "engine/job/directory/unused_directory.h"
 #include "engine/server/partition/partition_options.h"
-#include "engine/server/partition/worker_losses.h"
+#include "engine/server/partition/worker/worker_losses.h"
 
 namespace foreshard {
 namespace {

@@ -32,7 +32,7 @@
 #include "engine/server/partition/undivided/undivided_lead.h"
 #include "engine/server/partition/undivided/upgrade_node.h"
 #include "engine/server/partition/view_service.h"
-#include "engine/server/partition/worker_processes.h"
+#include "engine/server/partition/worker/worker_processes.h"
 
 #include <sys/wait.h>
 #include <thread>

@@ -2,7 +2,7 @@
 // What a machine and its workers do about the previous generation at a switch
 // (docs/internals/generations.md).
 #include "engine/cluster/worker/predecessor_steps.h"
-#include "engine/server/partition/worker_service.h"
+#include "engine/server/partition/worker/worker_service.h"
 
 namespace foreshard {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Runs the partition's SavepointWorker within a worker process.
 #include "engine/cluster/partition/savepoint/savepoint_worker.h"
-#include "engine/server/partition/worker_service.h"
+#include "engine/server/partition/worker/worker_service.h"
 
 namespace foreshard {
 

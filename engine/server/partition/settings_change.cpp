@@ -65,7 +65,8 @@ Status checkReaddressed(const SinkSettings& settings, const SinkUri& sink, const
     return Error{Errc::kInvalid,
                  "sink " + sink.uri
                      + " cannot replace the sink of the same name: it does not have the job's "
-                       "outputs: add it beside the old sink first, and then remove the old one"};
+                       "outputs: add it beside the old sink first, and then remove the old one; if "
+                       "the old sink is unusable, write to a table of another name, and reprocess"};
 }
 
 // Returns whether the sink has outputs of the cluster already.

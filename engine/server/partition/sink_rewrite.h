@@ -3,7 +3,7 @@
 // to its destination. The job's settings name the streams of such jobs, and its first worker
 // continues as after reprocessing. Calls block.
 #include "engine/server/catalog/job_definition.h"
-#include "engine/server/partition/worker_service.h"
+#include "engine/server/partition/worker/worker_service.h"
 
 namespace foreshard {
 

@@ -1,6 +1,6 @@
 #pragma once
 // Connects the --pg-listen server of any machine to the ViewFeed of each partition's owner.
-#include "engine/server/partition/worker_service.h"
+#include "engine/server/partition/worker/worker_service.h"
 #include "engine/server/pgwire/server.h"
 
 namespace foreshard {

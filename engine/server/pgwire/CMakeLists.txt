@@ -2,14 +2,14 @@
 fs_find_deferred_library(SSL libssl)
 fs_find_deferred_library(MICROHTTPD libmicrohttpd)
 fs_add_module(server_pgwire
-    SOURCES catalog.cpp catalog_objects.cpp catalog_rows.cpp catalog_tables.cpp catalog_types.cpp
-        catalog_rewrite.cpp catalog_source.cpp names.cpp prepare_query.cpp
+    SOURCES catalog/catalog.cpp catalog/catalog_objects.cpp catalog/catalog_rows.cpp catalog/catalog_tables.cpp catalog/catalog_types.cpp
+        catalog/catalog_rewrite.cpp catalog/catalog_source.cpp names.cpp prepare_query.cpp
         relations.cpp resolve_names.cpp
         changes.cpp client_encoding.cpp commands.cpp copy_format.cpp http_input.cpp row_input.cpp script_channel.cpp
         cursor.cpp login.cpp parameters.cpp selects.cpp server.cpp session.cpp settings.cpp
-        socket_channel.cpp system_tables.cpp table_reader.cpp value_writer.cpp values.cpp wire.cpp
+        socket_channel.cpp catalog/system_tables.cpp table_reader.cpp value_writer.cpp values.cpp wire.cpp
     DEPENDS fs_server_views
     PRIVATE_DEPENDS cppzmq fs_engine_env_zmq PkgConfig::SSL PkgConfig::CRYPTO PkgConfig::SODIUM
         PkgConfig::MICROHTTPD)
-fs_embed_text(fs_server_pgwire kPgCatalogText ${CMAKE_CURRENT_SOURCE_DIR}/catalog.sql)
-fs_embed_text(fs_server_pgwire kPgCatalogTablesText ${CMAKE_CURRENT_SOURCE_DIR}/catalog_tables.sql)
+fs_embed_text(fs_server_pgwire kPgCatalogText ${CMAKE_CURRENT_SOURCE_DIR}/catalog/catalog.sql)
+fs_embed_text(fs_server_pgwire kPgCatalogTablesText ${CMAKE_CURRENT_SOURCE_DIR}/catalog/catalog_tables.sql)

@@ -1,7 +1,7 @@
 #include "engine/server/pgwire/client_encoding.h"
 
 #include "engine/connectors/format/utf8.h"
-#include "engine/query/pipeline/scalar/unicode_text.h"
+#include "engine/query/pipeline/scalar/text/unicode_text.h"
 #include "engine/query/pipeline/sql_state.h"
 
 #include <array>

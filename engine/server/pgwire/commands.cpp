@@ -2,7 +2,7 @@
 
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/sql_state.h"
-#include "engine/server/pgwire/system_tables.h"
+#include "engine/server/pgwire/catalog/system_tables.h"
 
 namespace foreshard::pg {
 namespace {

@@ -1,6 +1,6 @@
 #include "engine/server/pgwire/http_input.h"
 
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/encoding/logical_values.h"
 #include "engine/server/pgwire/commands.h"

@@ -1,8 +1,8 @@
 #include "engine/server/pgwire/prepare_query.h"
 
-#include "engine/server/pgwire/catalog.h"
+#include "engine/server/pgwire/catalog/catalog.h"
+#include "engine/server/pgwire/catalog/system_tables.h"
 #include "engine/server/pgwire/resolve_names.h"
-#include "engine/server/pgwire/system_tables.h"
 
 #include <algorithm>
 #include <set>

@@ -2,7 +2,7 @@
 // Turns a client's query into what the planner takes: names are resolved, and plain views and the
 // parts of pg_catalog that it uses are declared. Pure, except for the time of now().
 #include "engine/query/sql/compile_query.h"
-#include "engine/server/pgwire/catalog_types.h"
+#include "engine/server/pgwire/catalog/catalog_types.h"
 #include "engine/server/pgwire/names.h"
 #include "engine/server/pgwire/settings.h"
 

@@ -2,7 +2,7 @@
 
 #include "engine/common/base/hex.h"
 #include "engine/connectors/format/readable.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/server/pgwire/names.h"
 #include "engine/server/pgwire/values.h"

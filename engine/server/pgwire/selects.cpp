@@ -2,8 +2,8 @@
 
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
-#include "engine/server/pgwire/catalog.h"
-#include "engine/server/pgwire/system_tables.h"
+#include "engine/server/pgwire/catalog/catalog.h"
+#include "engine/server/pgwire/catalog/system_tables.h"
 #include "engine/server/pgwire/values.h"
 
 namespace foreshard::pg {

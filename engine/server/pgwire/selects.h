@@ -2,7 +2,7 @@
 // Selects plans and runs the statements of one connection that read views: SELECT, EXPLAIN and
 // SUBSCRIBE. It caches their plans.
 #include "engine/query/adhoc/batch_query.h"
-#include "engine/server/pgwire/catalog_source.h"
+#include "engine/server/pgwire/catalog/catalog_source.h"
 #include "engine/server/pgwire/cursor.h"
 #include "engine/server/pgwire/parameters.h"
 #include "engine/server/pgwire/table_reader.h"

@@ -4,7 +4,7 @@
 #include "engine/common/base/log.h"
 #include "engine/common/base/result.h"
 #include "engine/common/base/shared_bytes.h"
-#include "engine/common/model/diagnosis.h"
+#include "engine/common/model/status/diagnosis.h"
 
 #include <functional>
 

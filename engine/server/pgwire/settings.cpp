@@ -1,6 +1,6 @@
 #include "engine/server/pgwire/settings.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/connectors/format/utf8.h"
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/server/pgwire/words.h"

@@ -1,7 +1,7 @@
 #pragma once
 // The run-time parameters of one connection, for SET and SHOW. Names are in lower case.
 #include "engine/common/base/time.h"
-#include "engine/common/model/time_zone.h"
+#include "engine/common/model/job/time_zone.h"
 #include "engine/server/pgwire/client_encoding.h"
 
 #include <map>

@@ -1,6 +1,6 @@
 #include "engine/server/pgwire/table_reader.h"
 
-#include "engine/server/pgwire/system_tables.h"
+#include "engine/server/pgwire/catalog/system_tables.h"
 
 namespace foreshard::pg {
 

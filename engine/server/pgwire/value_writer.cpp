@@ -1,7 +1,7 @@
 #include "engine/server/pgwire/value_writer.h"
 
 #include "engine/connectors/format/utf8.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/sql_state.h"

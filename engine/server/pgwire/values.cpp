@@ -4,8 +4,8 @@
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/scalar/text/unicode_text.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
-#include "engine/query/pipeline/scalar/unicode_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/server/pgwire/wire.h"
 

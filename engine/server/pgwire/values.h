@@ -1,6 +1,6 @@
 #pragma once
 // PostgreSQL's types, and the text and binary forms of their values. Pure.
-#include "engine/common/model/time_zone.h"
+#include "engine/common/model/job/time_zone.h"
 #include "engine/query/pipeline/plan.h"
 #include "engine/query/pipeline/row_batch.h"
 #include "engine/server/pgwire/client_encoding.h"

@@ -1,4 +1,5 @@
-// `exec:COMMAND`: a shell command sets the number of machines. See docs/reference/provisioners.md.
+// `exec:COMMAND`: a shell command sets the number of machines. See
+// docs/appendix/tuning/provisioners.md.
 #include "engine/server/provision/child_process.h"
 #include "engine/server/provision/provisioner.h"
 

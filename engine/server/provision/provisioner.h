@@ -1,7 +1,7 @@
 #pragma once
 // A provisioner starts and stops the node machines of a cluster. Used by one thread; calls block.
 #include "engine/common/base/time.h"
-#include "engine/common/model/machine_snapshot.h"
+#include "engine/common/model/status/machine_snapshot.h"
 #include "engine/server/provision/provisioner_spec.h"
 
 #include <functional>

@@ -1,6 +1,6 @@
 #pragma once
 // The jobs of a cluster's catalog in a status, for programs and for people.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <nlohmann/json_fwd.hpp>
 

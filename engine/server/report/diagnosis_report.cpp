@@ -2,7 +2,7 @@
 
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/spoken_numbers.h"
-#include "engine/common/model/time_shares.h"
+#include "engine/common/model/status/time_shares.h"
 #include "engine/server/report/machine_report.h"
 #include "engine/server/report/text_line.h"
 

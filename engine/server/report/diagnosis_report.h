@@ -1,6 +1,6 @@
 #pragma once
 // The diagnosis, the time account and the incidents of a status, as JSON and as text.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>

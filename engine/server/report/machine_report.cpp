@@ -1,7 +1,7 @@
 #include "engine/server/report/machine_report.h"
 
 #include "engine/server/report/text_line.h"
-#include "engine/common/model/machine_silence.h"
+#include "engine/common/model/status/machine_silence.h"
 #include "engine/common/model/maintenance.h"
 #include "engine/common/model/plain_text.h"
 

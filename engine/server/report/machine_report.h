@@ -1,6 +1,6 @@
 #pragma once
 // The machines of a cluster and its control log in a status, for programs and for people.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>

@@ -2,8 +2,8 @@
 
 #include "engine/server/report/stage_report.h"
 #include "engine/job/archive/archive.h"
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/model/job.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/model/job/job.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/table/describe_job.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 // What the command line says of the operators of a stream.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>

@@ -1,6 +1,6 @@
 #pragma once
 // The partitions of a partitioned cluster in a status, for programs and for people.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <nlohmann/json_fwd.hpp>
 

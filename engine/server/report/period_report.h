@@ -1,6 +1,6 @@
 #pragma once
 // The samples and outages of a period of history, as a table or as JSON.
-#include "engine/common/model/history_period.h"
+#include "engine/common/model/status/history_period.h"
 
 #include <string>
 

@@ -1,6 +1,6 @@
 #pragma once
 // The part of the report that is about decisions: plans, what the planner proposes, drills.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>

@@ -1,6 +1,6 @@
 #include "engine/server/report/report_json.h"
 
-#include "engine/common/model/commit_latency.h"
+#include "engine/common/model/status/commit_latency.h"
 #include "engine/server/report/capacity_report.h"
 #include "engine/server/report/machine_report.h"
 #include "engine/server/report/operator_report.h"
@@ -441,6 +441,17 @@ std::string statusText(const ClusterSnapshot& s)
            + shardLines(s);
 }
 
+std::string overviewText(ClusterSnapshot s)
+{
+    if (s.job.phase == JobPhase::kNoJob && s.diagnosis.survivor.empty())
+        return summaryLine(s) + (catalogSummary(s).empty() ? "\n" : "\n\n" + catalogJobLines(s))
+               + '\n' + machinesTable(s);
+    if (!s.diagnosis.isKnown()) return statusText(s);
+    const std::string diagnosis = diagnosisText(s);
+    s.diagnosis = {};
+    return diagnosis + '\n' + statusText(s);
+}
+
 std::string statusPartText(const ClusterSnapshot& s, const std::string& part)
 {
     if (part == "shards") return shardLines(s);
@@ -474,7 +485,7 @@ std::string summaryLine(const ClusterSnapshot& s)
                                 ? "not measured"
                                 : line("%.1f ms", static_cast<double>(latency.p99) / 1000.0);
     if (s.job.phase == JobPhase::kNoJob && !catalogSummary(s).empty()) return catalogSummary(s);
-    if (s.job.phase == JobPhase::kNoJob) return "no job yet: use the console or `ctl job deploy`";
+    if (s.job.phase == JobPhase::kNoJob) return "no job yet: use `foreshard deploy` or the console";
     std::string state = s.job.phase == JobPhase::kStopped ? "stopped" : nameOf(s.state);
     const auto down = std::ranges::count_if(s.partitions, [](const PartitionSnapshot& one) {
         return one.state == PartitionState::kFailing || one.state == PartitionState::kUnassigned;

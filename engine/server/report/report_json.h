@@ -1,7 +1,7 @@
 #pragma once
 // A snapshot as the JSON document of `--report` and `ctl status --json`. Keys are a contract: added
 // to, never renamed.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <string>
 
@@ -12,6 +12,8 @@ std::string statusJson(const ClusterSnapshot& snapshot);
 std::string statusPartJson(const ClusterSnapshot& snapshot, const std::string& part);
 // The same for people, in columns.
 std::string statusText(const ClusterSnapshot& snapshot);
+// The diagnosis, followed by the status.
+std::string overviewText(ClusterSnapshot snapshot);
 std::string statusPartText(const ClusterSnapshot& snapshot, const std::string& part);
 // For a terminal: what came from outside, escaped.
 void makePrintable(ClusterSnapshot& snapshot);

@@ -1,6 +1,6 @@
 #pragma once
 // The savepoints of an engine as JSON and text.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>

@@ -1,6 +1,6 @@
 #pragma once
 // The shards, nodes and checkpoints of a status, as text in columns.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <string>
 

@@ -1,6 +1,6 @@
 #pragma once
 // The source in a status, for programs and for people.
-#include "engine/common/model/source_snapshot.h"
+#include "engine/common/model/status/source_snapshot.h"
 
 #include <nlohmann/json_fwd.hpp>
 

@@ -1,6 +1,6 @@
 #pragma once
 // The stages of a SQL job on the command line.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <nlohmann/json_fwd.hpp>
 

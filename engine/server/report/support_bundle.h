@@ -1,7 +1,7 @@
 #pragma once
 // A status and logs as one JSON document that can be given to others: it has no secrets, no SQL,
 // and no rows or keys. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <map>
 #include <string>

@@ -1,7 +1,7 @@
 #include "engine/server/sql/column_inference.h"
 
-#include "engine/common/model/output_layout.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/rows/output_layout.h"
 #include "engine/connectors/parquet/parquet_dataset.h"
 #include "engine/job/directory/format_detection.h"
 #include "engine/query/pipeline/scalar/array_calls.h"

@@ -1,6 +1,6 @@
 #include "engine/server/sql/database_positions.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/postgres/replication_slots.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Where a stored job is in the databases that it reads. Opens nothing.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <optional>
 

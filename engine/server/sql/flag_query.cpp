@@ -1,7 +1,7 @@
 #include "engine/server/sql/flag_query.h"
 
-#include "engine/common/model/job.h"
-#include "engine/common/model/job_rules.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/job/job_rules.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/pipeline/table/sql_words.h"
 #include "engine/server/sql/flag_expression.h"

@@ -1,7 +1,7 @@
 #pragma once
 // Writes the SQL for a job whose flags include --unnest or --envelope. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 namespace foreshard {
 

@@ -1,6 +1,6 @@
 #include "engine/server/sql/job_explanation.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
 #include "engine/query/pipeline/plan_codec.h"

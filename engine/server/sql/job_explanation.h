@@ -1,7 +1,7 @@
 #pragma once
 // What `foreshard explain` prints. A job made of flags has one stage.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 namespace foreshard {
 

@@ -1,6 +1,6 @@
 #include "engine/server/sql/retried_tables.h"
 
-#include "engine/common/model/more_values.h"
+#include "engine/common/model/rows/more_values.h"
 #include "engine/query/lookup/lookup_tables.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/stored_plan.h"

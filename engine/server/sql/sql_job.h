@@ -1,7 +1,7 @@
 #pragma once
 // Compiles SQL into a stream schema and sinks, for the command line and the console. To run SQL,
 // set RunWords::sql: streamSchema() and engineOptions() call this.
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/query/sql/compile.h"
 
 namespace foreshard {

@@ -4,7 +4,7 @@
 #include "engine/connectors/broker/whole_writes.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/query/pipeline/packed_row.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/sql_state.h"

@@ -2,7 +2,7 @@
 // RowCodec converts the rows of one table between written values, packed rows and the messages of
 // its stream (FORMAT.md). A packed row is its packed cells in order. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/time_zone.h"
+#include "engine/common/model/job/time_zone.h"
 #include "engine/query/adhoc/row_pages.h"
 #include "engine/query/pipeline/plan.h"
 

@@ -3,7 +3,7 @@
 #include "engine/common/env/real/system_random.h"
 #include "engine/connectors/broker/logs/jetstream_log.h"
 #include "engine/connectors/broker/logs/log_creation.h"
-#include "engine/connectors/broker/shared_nats.h"
+#include "engine/connectors/broker/nats/shared_nats.h"
 #include "engine/query/sql/tokens.h"
 
 namespace foreshard {

@@ -2,7 +2,7 @@
 // ViewFeed runs beside an engine and answers the requests of ViewReplicas. It follows a view only
 // while somebody reads it, and stores nothing. Any thread may call.
 #include "engine/common/env/env.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 namespace foreshard {
 

@@ -1,8 +1,8 @@
 #include "engine/server/views/view_follower.h"
 
 #include "engine/connectors/format/database_changes.h"
+#include "engine/job/archive/replay/stage_replay.h"
 #include "engine/job/archive/results.h"
-#include "engine/job/archive/stage_replay.h"
 #include "engine/query/pipeline/output_mode.h"
 #include "engine/query/state/state_spill.h"
 #include "engine/storage/checkpoint/row_files.h"

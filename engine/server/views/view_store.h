@@ -2,7 +2,7 @@
 // ViewStore is what a client can read of a job. Any thread may call. A call blocks while a view is
 // loading or a partition is silent, and meanwhile asks `mayWait` whether to give up.
 #include "engine/common/base/result.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "engine/query/adhoc/row_pages.h"
 #include "engine/query/adhoc/wanted_keys.h"
 

@@ -2,7 +2,7 @@
 // What the frames of every shard hold, noted as the edge hands each out for the first time, and the
 // keyed state they lead to: the reference that nodes and checkpoints are measured against. Calls
 // the operator by itself, so a bug in the engine's keeping of state does not hide here. Pure.
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/common/model/message.h"
 #include "engine/query/compiled/compiled_job.h"
 #include "engine/simulation/checkers/stage_ledger.h"

@@ -4,7 +4,7 @@
 // that contains it is listed. The reference is made here, from the frames the edge hands out.
 // For a pipeline it is what the nodes send, which checkStages() compares with the frames.
 #include "engine/common/env/env.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/common/model/message.h"
 #include "engine/query/compiled/compiled_job.h"
 #include "engine/query/state/keyed_state.h"

@@ -7,7 +7,7 @@
 #include "engine/job/archive/archive.h"
 #include "engine/common/env/env.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/common/model/message.h"
 #include "engine/simulation/checkers/frame_ledger.h"
 #include "engine/simulation/checkers/violations.h"

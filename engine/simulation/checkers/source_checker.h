@@ -2,7 +2,7 @@
 // The source position in the boxes is exactly as far as their records: it grows with every write
 // batch, each batch begins where the one before it ended, and its records fill what lies between.
 // Sees every frame once, as it is handed out.
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/simulation/checkers/violations.h"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 // What the parts of a pipeline have sent during a run, kept for checkStages(). Pure.
-#include "engine/common/model/frame.h"
 #include "engine/common/model/message.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/query/state/keyed_state.h"
 
 #include <map>

@@ -5,7 +5,7 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
-#include "engine/job/archive/output_replay.h"
+#include "engine/job/archive/replay/output_replay.h"
 #include "engine/job/change/change_planner.h"
 #include "engine/job/change/restore_planner.h"
 #include "engine/job/directory/sink_output.h"

@@ -3,7 +3,7 @@
 // its workers. Only traffic between machines uses the world's network and suffers its faults. The
 // control log and the partitions have separate disks. Call it from no strand.
 #include "engine/common/model/command.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 #include "engine/simulation/partitions/sim_worker.h"
 
 namespace foreshard::sim {

@@ -1,7 +1,7 @@
 #include "engine/simulation/partitions/sim_preparation.h"
 
 #include "engine/cluster/membership/partition_count.h"
-#include "engine/job/archive/output_replay.h"
+#include "engine/job/archive/replay/output_replay.h"
 #include "engine/job/directory/sink_output.h"
 #include "engine/storage/control_log/single_control_log.h"
 

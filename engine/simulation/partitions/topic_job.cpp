@@ -1,6 +1,6 @@
 #include "engine/simulation/partitions/topic_job.h"
 
-#include "engine/common/model/job_rules.h"
+#include "engine/common/model/job/job_rules.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/table/plan_schema.h"
 

@@ -5,7 +5,7 @@
 #include "engine/storage/box/frame_list.h"
 #include "engine/storage/correlation/segment_index.h"
 #include "engine/storage/journal/journal.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 
 #include <cstdint>
 #include <map>

@@ -3,7 +3,7 @@
 // has no disk: positions are values to it. One core serves all boxes of an edge, so a shard whose
 // owner (and with it its box) changed still has one gap-free sequence.
 #include "engine/common/base/ids.h"
-#include "engine/common/model/frame_place.h"
+#include "engine/common/model/rows/frame_place.h"
 
 #include <cstdint>
 #include <deque>

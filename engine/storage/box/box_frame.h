@@ -2,7 +2,7 @@
 // A frame on its way into a buffer box.
 #include "engine/common/base/ids.h"
 #include "engine/storage/correlation/segment_index.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/common/wire/column_frame.h"
 
 namespace foreshard {

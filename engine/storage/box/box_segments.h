@@ -2,7 +2,7 @@
 // BoxSegments lists and truncates the segment files of buffer boxes, which may be damaged. Errors
 // are the disk's.
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/frame_place.h"
+#include "engine/common/model/rows/frame_place.h"
 #include "engine/storage/journal/segment_reader.h"
 
 namespace foreshard {

@@ -13,7 +13,7 @@
 #include "engine/storage/correlation/segment_index.h"
 #include "engine/common/env/env.h"
 #include "engine/storage/journal/journal.h"
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/common/wire/linked_frame.h"
 
 #include <chrono>

@@ -1,6 +1,6 @@
 #pragma once
 // The frame entries of one segment, delta-encoded to about a sixth of their size. Pure.
-#include "engine/common/model/frame_place.h"
+#include "engine/common/model/rows/frame_place.h"
 #include "engine/common/wire/little_endian.h"
 
 namespace foreshard {

@@ -4,7 +4,7 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/env/repository.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/common/wire/little_endian.h"
 
 namespace foreshard {

@@ -1,5 +1,6 @@
 #include "engine/storage/control_log/assignment_core.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/storage/control_log/slot_ranges.h"
 #include "engine/common/model/slot_cover.h"
 #include "engine/common/model/stage_slots.h"
@@ -16,16 +17,13 @@ Status checkOwner(const AssignmentState& state, const ShardAssignment& change, s
 {
     const auto it = state.shards.find(change.shard);
     if (it == state.shards.end()) {
-        return Error{Errc::kNotFound, nameOf(change.shard) + ": no such shard: see `shards`"};
+        return errorOf(ErrorReason::kNoSuchShard, {change.shard.value});
     }
     if (change.epoch <= it->second.epoch) {
-        return Error{Errc::kStale, nameOf(change.shard) + " is at epoch "
-                                       + std::to_string(it->second.epoch.value)
-                                       + ": another command has moved it: check its current owner"};
+        return errorOf(ErrorReason::kShardMoved, {change.shard.value, it->second.epoch.value});
     }
     if (change.node.value >= nodes) {
-        return Error{Errc::kNotFound,
-                     nameOf(change.node) + ": no such node: use 0 to " + std::to_string(nodes - 1)};
+        return errorOf(ErrorReason::kNodeOutOfRange, {change.node.value, nodes - 1});
     }
     return {};
 }
@@ -39,8 +37,7 @@ Status checkBegins(const AssignmentState& state, const ShardAssignment& begins)
                 + " cannot be created: the shard map has changed: review the change and try again"};
     }
     if (begins.node.value < state.nodes) return {};
-    return Error{Errc::kNotFound, nameOf(begins.node) + ": no such node: use 0 to "
-                                      + std::to_string(state.nodes - 1)};
+    return errorOf(ErrorReason::kNodeOutOfRange, {begins.node.value, state.nodes - 1});
 }
 
 // The entry's shards only exchange slots, none of which is shared, so no other shard is affected.
@@ -85,8 +82,7 @@ Status checkSlots(const AssignmentState& state, const AssignmentEntry& entry)
 
 Error tooManyOpen()
 {
-    return {Errc::kBusy, "start a plan: " + std::to_string(kOpenPlansMax)
-                             + " are already in progress: wait, or cancel one"};
+    return errorOf(ErrorReason::kTooManyPlans, {kOpenPlansMax});
 }
 
 // A change that stands alone, and has more steps behind it: a plan of its own.
@@ -103,8 +99,7 @@ Status checkStages(const AssignmentState& state, const AssignmentEntry& entry)
     for (const ShardAssignment& change : entry.shards) {
         FS_TRY_STATUS(maySplit(state, change));
         if (change.shared.empty() || change.into.there()) continue;
-        return Error{Errc::kInvalid, nameOf(change.shard) + " cannot share its slot: a stage needs "
-                                     "all rows of a key in one shard: move the shard instead"};
+        return errorOf(ErrorReason::kSlotNotShareable, {change.shard.value});
     }
     return {};
 }
@@ -135,21 +130,19 @@ Status checkCordons(const AssignmentState& state, const AssignmentEntry& entry)
         cordoned.erase(node);
     for (const NodeId node : entry.cordons) {
         if (node.value >= state.nodes) {
-            return Error{Errc::kNotFound, nameOf(node) + ": no such node: use 0 to "
-                                              + std::to_string(state.nodes - 1)};
+            return errorOf(ErrorReason::kNodeOutOfRange, {node.value, state.nodes - 1});
         }
         cordoned.insert(node);
     }
     if (entry.cordons.empty() || cordoned.size() < state.nodes) return {};
-    return Error{Errc::kInvalid,
-                 "cordon: no node would be left for the shards: uncordon another one first"};
+    return errorOf(ErrorReason::kLastNode);
 }
 
 Status checkPlan(const AssignmentState& state, const AssignmentEntry& entry)
 {
     if (entry.kind == AssignmentEntryKind::kPlanChanged) {
         if (state.open.contains(entry.group)) return {};
-        return Error{Errc::kStale, "plan " + std::to_string(entry.group) + " has already finished"};
+        return errorOf(ErrorReason::kPlanFinished, {entry.group});
     }
     if (entry.steps.empty() || entry.steps.size() > kPlanStepsMax) {
         return Error{Errc::kInvalid, "start a plan: it must have 1 to "
@@ -294,27 +287,20 @@ ShardId nextShard(const AssignmentState& state)
 Status mayReslot(const AssignmentState& state)
 {
     if (state.routing == RoutingMode::kKeyed) return {};
-    return Error{Errc::kInvalid,
-                 "shards cannot be split or merged while records are routed by class: start with "
-                 "--routing keyed in a new data directory"};
+    return errorOf(ErrorReason::kRoutedByClass);
 }
 
 Status maySplit(const AssignmentState& state, const ShardAssignment& shard)
 {
     if (!state.logsSource(shard)) return {};
-    return Error{Errc::kInvalid, nameOf(shard.shard) + " cannot be split: it only logs "
-                 "the source's records: split a shard "
-                 "of a stage; see `stages`"};
+    return errorOf(ErrorReason::kSourceShard, {shard.shard.value});
 }
 
 Status mayMerge(const ShardAssignment& stays, const ShardAssignment& ends)
 {
     if (stays.stage == ends.stage) return {};
-    return Error{Errc::kInvalid, nameOf(stays.shard) + " and " + nameOf(ends.shard)
-                                     + " cannot be merged: they belong to stages "
-                                     + std::to_string(stays.stage) + " and "
-                                     + std::to_string(ends.stage)
-                                     + ": choose two shards of one stage; see `stages`"};
+    return errorOf(ErrorReason::kMergeAcrossStages,
+                   {stays.shard.value, ends.shard.value, stays.stage, ends.stage});
 }
 
 AssignmentEntry makeBootstrap(std::uint32_t nodes, std::uint32_t shards, RoutingMode routing,
@@ -389,8 +375,7 @@ Status checkEntry(const AssignmentState& state, const AssignmentEntry& entry)
         || entry.kind == AssignmentEntryKind::kStandby) {
         for (const ShardAssignment& change : entry.shards) {
             if (!state.shards.contains(change.shard)) {
-                return Error{Errc::kNotFound,
-                             nameOf(change.shard) + ": no such shard: see `shards`"};
+                return errorOf(ErrorReason::kNoSuchShard, {change.shard.value});
             }
         }
     }

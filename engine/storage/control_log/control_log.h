@@ -5,7 +5,7 @@
 #include "engine/common/base/result.h"
 #include "engine/storage/control_log/control_state.h"
 #include "engine/common/model/control_entry.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <functional>
 

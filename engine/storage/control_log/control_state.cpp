@@ -1,5 +1,6 @@
 #include "engine/storage/control_log/control_state.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/mutant.h"
 #include "engine/common/base/overloaded.h"
@@ -20,7 +21,7 @@ std::string nameOf(const CheckpointInfo& info)
 Status checkShard(const ControlState& state, ShardId shard)
 {
     if (state.assignment.shards.contains(shard)) return {};
-    return Error{Errc::kNotFound, nameOf(shard) + ": no such shard: see `shards`"};
+    return errorOf(ErrorReason::kNoSuchShard, {shard.value});
 }
 
 // May this checkpoint be listed? Its owner must be the present one, and what it is built on listed.

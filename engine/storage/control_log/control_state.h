@@ -6,7 +6,7 @@
 #include "engine/storage/checkpoint/manifest_core.h"
 #include "engine/storage/control_log/dead_letter_core.h"
 #include "engine/common/model/control_entry.h"
-#include "engine/common/model/frame_place.h"
+#include "engine/common/model/rows/frame_place.h"
 
 #include <cstdint>
 #include <map>

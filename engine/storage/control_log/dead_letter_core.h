@@ -2,7 +2,7 @@
 // DeadLetterCore knows which records are left out for good, because the operator failed on them.
 // Pure. Bounded: when it is full nothing more may be left out, because an operator that fails on so
 // much is broken itself.
-#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/rows/dead_letter.h"
 
 #include <cstddef>
 #include <cstdint>

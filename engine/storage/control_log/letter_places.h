@@ -4,7 +4,7 @@
 #include "engine/common/base/ids.h"
 #include "engine/common/base/result.h"
 #include "engine/storage/journal/journal.h"
-#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/rows/dead_letter.h"
 
 #include <cstdint>
 #include <map>

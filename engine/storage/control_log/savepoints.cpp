@@ -1,5 +1,6 @@
 #include "engine/storage/control_log/savepoints.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>
@@ -30,8 +31,7 @@ Status checkNewName(const ControlState& state, const std::string& name)
                                          + " bytes of printable text"};
     }
     if (findSavepoint(state, name) == nullptr) return {};
-    return Error{Errc::kInvalid,
-                 "savepoint '" + name + "' already exists: choose another name, or release it"};
+    return errorOf(ErrorReason::kSavepointExists, {name});
 }
 
 }  // namespace
@@ -51,8 +51,7 @@ const Savepoint* findSavepoint(const ControlState& state, ShardId shard, Checkpo
 Result<const Savepoint*> savepointNamed(const ControlState& state, const std::string& name)
 {
     if (const Savepoint* savepoint = findSavepoint(state, name)) return savepoint;
-    return Error{Errc::kNotFound, "savepoint '" + printable(name)
-                                      + "' does not exist: check the list of savepoints"};
+    return errorOf(ErrorReason::kNoSuchSavepoint, {printable(name)});
 }
 
 const Savepoint* savepointRestoredBy(const ControlState& state, const CheckpointInfo& info)
@@ -133,8 +132,7 @@ Status checkSavepoint(const ControlState& state, const SavepointChanged& change)
     }
     FS_TRY_STATUS(checkNewName(state, change.name));
     if (state.savepoints.size() >= Savepoint::kCountMax) {
-        return Error{Errc::kInvalid, "the limit of " + std::to_string(Savepoint::kCountMax)
-                                         + " savepoints is reached: release one first"};
+        return errorOf(ErrorReason::kTooManySavepoints, {Savepoint::kCountMax});
     }
     const std::vector<CheckpointInfo> chain =
         state.checkpoints.chain(change.shard, change.checkpoint);

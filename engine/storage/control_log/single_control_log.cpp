@@ -1,6 +1,7 @@
 #include "engine/storage/control_log/single_control_log.h"
 
 #include "engine/common/base/crash_point.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/base/mutant.h"
 #include "engine/storage/control_log/control_reader.h"
 #include "engine/storage/control_log/savepoints.h"
@@ -194,9 +195,7 @@ Status SingleControlLog::prepare(ControlChange& change, LogIndex expectVersion) 
 {
     const LogIndex version = ahead_.assignment.version;
     if (expectVersion != 0 && expectVersion != version) {
-        return Error{Errc::kStale, "the shard map is at version " + std::to_string(version)
-                                       + ", not " + std::to_string(expectVersion)
-                                       + ": it has changed: review the change and try again"};
+        return errorOf(ErrorReason::kShardMapChanged, {version, expectVersion});
     }
     if (auto* entry = std::get_if<AssignmentEntry>(&change)) {
         entry->index = version + 1;
@@ -309,9 +308,7 @@ void SingleControlLog::takeCommitted(const SharedBytes& entries, File::Done done
 
 void SingleControlLog::giveUpProposals()
 {
-    const Error unknown{Errc::kTimeout,
-                        "the control log's leader has changed: the command may or may not have "
-                        "been applied: check, and repeat it if needed"};
+    const Error unknown = errorOf(ErrorReason::kOutcomeUnknown);
     std::deque<Proposal> lost = std::exchange(sent_, {});
     for (Proposal& proposal : std::exchange(waiting_, {}))
         lost.push_back(std::move(proposal));

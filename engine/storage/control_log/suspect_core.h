@@ -1,7 +1,7 @@
 #pragma once
 // SuspectCore knows which records are under suspicion because the operator ended the process on
 // them, and how often. Pure and bounded.
-#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/rows/dead_letter.h"
 
 #include <cstddef>
 #include <map>

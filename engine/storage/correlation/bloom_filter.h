@@ -4,7 +4,7 @@
 // each, it answers maybe for less than 1 % of the keys it does not hold.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/result.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 
 #include <cstdint>
 #include <vector>

@@ -5,8 +5,8 @@
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/ids.h"
 #include "engine/common/base/result.h"
-#include "engine/common/model/frame.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/frame.h"
+#include "engine/common/model/rows/record.h"
 
 #include <cstddef>
 #include <cstdint>

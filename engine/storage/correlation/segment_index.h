@@ -7,7 +7,7 @@
 #include "engine/common/base/result.h"
 #include "engine/storage/correlation/bloom_filter.h"
 #include "engine/storage/correlation/offset_set.h"
-#include "engine/common/model/frame_place.h"
+#include "engine/common/model/rows/frame_place.h"
 
 #include <cstdint>
 #include <functional>

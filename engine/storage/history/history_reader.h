@@ -2,7 +2,7 @@
 // Reads a history file, also beside an engine that writes it.
 #include "engine/storage/history/history_file.h"
 #include "engine/storage/history/history_rows.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <limits>
 #include <map>

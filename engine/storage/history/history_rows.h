@@ -1,8 +1,8 @@
 #pragma once
 // What happened as rows of the history file, and back. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/history.h"
-#include "engine/common/model/interval_change.h"
+#include "engine/common/model/status/history.h"
+#include "engine/common/model/status/interval_change.h"
 
 #include <cstdint>
 #include <string>

@@ -29,8 +29,7 @@ void HistoryService::answer(const std::string& from, const Bytes& message)
     if (period.ok()) {
         found.reply.history = encodePeriod(*period, request->version);
     } else {
-        found.reply.code = period.error().code;
-        found.reply.message = period.error().message;
+        found.reply.refuse(period.error());
     }
     network_.send(kName, from, encode(std::move(found)));
 }

@@ -4,7 +4,7 @@
 #include "engine/storage/history/history_copy.h"
 #include "engine/storage/history/history_file.h"
 #include "engine/storage/history/history_rows.h"
-#include "engine/common/model/history_period.h"
+#include "engine/common/model/status/history_period.h"
 
 #include <cstdint>
 #include <memory>

@@ -2,7 +2,7 @@
 // The encoding of a HistoryPeriod in a command reply; see FORMAT.md. Pure.
 #include "engine/common/base/result.h"
 #include "engine/common/model/command.h"
-#include "engine/common/model/history_period.h"
+#include "engine/common/model/status/history_period.h"
 
 namespace foreshard {
 

@@ -1,8 +1,8 @@
 #pragma once
 // Reads a history file for a console, also beside an engine that writes it.
 #include "engine/common/model/command.h"
-#include "engine/common/model/history_period.h"
-#include "engine/common/model/history_picture.h"
+#include "engine/common/model/status/history_period.h"
+#include "engine/common/model/status/history_picture.h"
 
 #include <string>
 

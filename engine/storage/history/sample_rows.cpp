@@ -1,6 +1,6 @@
 #include "engine/storage/history/sample_rows.h"
 
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,6 +1,6 @@
 #pragma once
 // Samples as rows of the history file, and back; see FORMAT.md.
-#include "engine/common/model/history_period.h"
+#include "engine/common/model/status/history_period.h"
 #include "engine/common/sqlite/sqlite.h"
 
 namespace foreshard {

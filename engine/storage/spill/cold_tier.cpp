@@ -1,6 +1,6 @@
 #include "engine/storage/spill/cold_tier.h"
 
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "engine/storage/spill/merged_scan.h"
 
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/repository.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 
 namespace foreshard {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "engine/common/base/crc32c.h"
 #include "engine/common/base/hex.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 // and of their timers. Shards and checkpoints share files. Any thread may use one. See FORMAT.md.
 #include "engine/common/base/atomic_shared_ptr.h"
 #include "engine/common/env/env.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/storage/spill/table_format.h"
 

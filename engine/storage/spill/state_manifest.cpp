@@ -1,7 +1,7 @@
 #include "engine/storage/spill/state_manifest.h"
 
 #include "engine/common/base/hex.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 
 #include <algorithm>
 #include <iterator>

@@ -1,6 +1,6 @@
 #include "app/bench/cost_trial.h"
 #include "engine/common/base/split_mix.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 
 #include <QFile>
 #include <QTemporaryDir>

@@ -1,4 +1,4 @@
-#include "app/cli/predictor_watch.h"
+#include "app/cli/run/predictor_watch.h"
 
 #include <QtTest>
 

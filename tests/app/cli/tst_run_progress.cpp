@@ -1,4 +1,4 @@
-#include "app/cli/run_progress.h"
+#include "app/cli/run/run_progress.h"
 
 #include <QTemporaryFile>
 #include <QtTest>

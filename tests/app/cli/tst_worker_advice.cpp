@@ -1,11 +1,11 @@
 // The advice that `foreshard serve` prints for errors of a partition's engine.
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/sink/stream_description.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/job/directory/repository_binding.h"
-#include "engine/server/partition/worker_advice.h"
+#include "engine/server/partition/worker/worker_advice.h"
 
 #include <QTemporaryDir>
 #include <QTest>

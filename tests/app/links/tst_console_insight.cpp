@@ -4,7 +4,7 @@
 #include "engine/storage/history/history_store.h"
 #include "engine/storage/history/period_codec.h"
 #include "engine/common/model/data_directory.h"
-#include "engine/common/model/interval_change.h"
+#include "engine/common/model/status/interval_change.h"
 
 #include <QTemporaryDir>
 #include <QtTest>

@@ -2,7 +2,7 @@
 // librdkafka's mock cluster. It prints the brokers, then obeys one command a line until its input
 // ends, and answers each but `send` with lines, the last of which is "ok". Bytes are written as x
 // and hex digits, null as -. What goes wrong ends it. ../brokers.py is its only user.
-#include "engine/connectors/broker/kafka_client.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
 
 #include <array>
 #include <cstdlib>

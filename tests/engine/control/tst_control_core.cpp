@@ -2,7 +2,7 @@
 #include "engine/common/base/crc32c.h"
 #include "engine/control/control_core.h"
 #include "engine/control/message_gate.h"
-#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/rows/dead_letter.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/senders.h"
 #include "tests/engine/control/control_stage.h"

@@ -1,5 +1,5 @@
 // The rules of the diagnosis, incidents, the support bundle and the verdict on stopping a machine.
-#include "engine/common/model/finding_codes.h"
+#include "engine/common/model/status/finding_codes.h"
 #include "engine/common/model/stop_preparation.h"
 #include "engine/server/diagnosis/diagnosis_core.h"
 #include "engine/server/diagnosis/incident_book.h"

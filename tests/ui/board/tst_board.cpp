@@ -5,7 +5,7 @@
 #include "ui/board/board_view.h"
 #include "ui/board/plan_tray.h"
 #include "ui/board/shard_drag_controller.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/theme/theme.h"
 
 #include <QAbstractItemModelTester>

@@ -1,10 +1,10 @@
 // The bridge and the history it keeps.
 #include "tests/support/scripted_link.h"
 #include "ui/bridge/engine_bridge.h"
-#include "ui/bridge/happenings.h"
-#include "ui/bridge/health.h"
+#include "ui/bridge/health/happenings.h"
+#include "ui/bridge/health/health.h"
 #include "ui/bridge/past_picture.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 
 #include <QTest>
 

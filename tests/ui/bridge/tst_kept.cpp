@@ -1,5 +1,5 @@
 // What the console keeps: alerts, notes, limits and clusters, also between its starts.
-#include "ui/bridge/alert_book.h"
+#include "ui/bridge/health/alert_book.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/bridge/saved_clusters.h"
 

@@ -134,7 +134,7 @@ private Q_SLOTS:
         w.link.status.job = {JobPhase::kRunning, 1, 2};
         w.link.status.job.task = {w.link.sent.at(0).task, JobAction::kDeploy, JobTaskState::kDone};
 
-        QVERIFY(w.until([&] { return w.deployed && w.button(u"Stop") != nullptr; }));
+        QVERIFY(w.until([&] { return w.deployed && w.button(u"Pause") != nullptr; }));
         QVERIFY(w.actions.action(JobAct::kRescale)->isEnabled());
         QVERIFY(w.deployed.value().value());
     }
@@ -213,7 +213,7 @@ private Q_SLOTS:
                          agree = std::move(apply);
                      }});
 
-        QVERIFY(w.shows(u"is stopped") && w.click(u"Resume") && w.link.sent.empty() && agree);
+        QVERIFY(w.shows(u"is paused") && w.click(u"Resume") && w.link.sent.empty() && agree);
         agree();
 
         QCOMPARE(w.link.sent.at(0).action, JobAction::kResume);
@@ -227,7 +227,7 @@ private Q_SLOTS:
         w.deploy();
 
         QCOMPARE(w.deployed.value().error().code, Errc::kReadOnly);
-        QVERIFY(w.button(u"Stop") == nullptr && w.button(u"Edit this version\u2026") == nullptr);
+        QVERIFY(w.button(u"Pause") == nullptr && w.button(u"Edit this version\u2026") == nullptr);
     }
 
     void localJob_rollsBack_andReportsARestart()

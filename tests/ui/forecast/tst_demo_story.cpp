@@ -3,7 +3,7 @@
 #include "engine/forecast/capacity/forecast/capacity_advisor.h"
 #include "tests/support/console_bench.h"
 #include "tests/support/shown_words.h"
-#include "ui/bridge/scaling_effect.h"
+#include "ui/bridge/commands/scaling_effect.h"
 #include "ui/forecast/demo_texts.h"
 #include "ui/forecast/demo_view.h"
 

@@ -1,7 +1,7 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/held_rehearsal.h"
 #include "tests/support/shown_words.h"
-#include "ui/bridge/checkpoint_effect.h"
+#include "ui/bridge/commands/checkpoint_effect.h"
 #include "ui/forecast/capacity_scene.h"
 #include "ui/forecast/card_list.h"
 #include "ui/forecast/forecast_chart_panel.h"

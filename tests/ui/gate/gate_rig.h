@@ -1,7 +1,7 @@
 #pragma once
 // A bridge to a cluster whose loads a test sets, with the gate's questions recorded.
+#include "ui/bridge/commands/plan_effect.h"
 #include "ui/bridge/engine_bridge.h"
-#include "ui/bridge/plan_effect.h"
 
 #include <QCoreApplication>
 #include <QPushButton>

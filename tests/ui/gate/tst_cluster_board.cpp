@@ -9,7 +9,7 @@
 #include "ui/cluster/drills_view.h"
 #include "ui/inspector/inspector_panel.h"
 #include "ui/window/page_stack.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QComboBox>
 #include <QTest>

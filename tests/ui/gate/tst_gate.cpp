@@ -1,6 +1,6 @@
 #include "tests/ui/gate/gate_rig.h"
-#include "ui/bridge/command_change.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/command_change.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/widgets/change_dialog.h"
 #include "ui/widgets/wheel_guard.h"
 

@@ -9,7 +9,7 @@
 #include "ui/views/results_view.h"
 #include "ui/window/cluster_window.h"
 #include "ui/window/command_palette.h"
-#include "ui/window/standing.h"
+#include "ui/window/status/standing.h"
 #include "ui/workbench/connector_address.h"
 
 #include <QComboBox>

@@ -3,7 +3,7 @@
 #include "app/console/jobs/job_text.h"
 #include "app/console/jobs/local_jobs.h"
 #include "app/links/result_rows.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/job/directory/job_switch.h"
 #include "tests/support/job_watchdog.h"

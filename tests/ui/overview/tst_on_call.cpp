@@ -6,14 +6,14 @@
 #include "ui/board/board_view.h"
 #include "ui/board/partition_frame_item.h"
 #include "ui/board/shard_card_item.h"
-#include "ui/bridge/alert_watch.h"
+#include "ui/bridge/health/alert_watch.h"
 #include "ui/bridge/shard_names.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/inspector/inspector_dock.h"
 #include "ui/overview/pipeline_graph.h"
-#include "ui/window/health_header.h"
 #include "ui/window/main_window.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/health_header.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QTableView>
 #include <QToolButton>

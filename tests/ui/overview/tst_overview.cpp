@@ -2,7 +2,7 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/shown_words.h"
 #include "ui/board/board_view.h"
-#include "ui/bridge/shard_commands.h"
+#include "ui/bridge/commands/shard_commands.h"
 #include "ui/deploy/deploy_texts.h"
 #include "ui/forecast/forecast_cards.h"
 #include "ui/inspector/inspector_dock.h"
@@ -13,10 +13,10 @@
 #include "ui/theme/formatting.h"
 #include "ui/tree/entry_watch.h"
 #include "ui/views/overview_view.h"
-#include "ui/window/drawer.h"
-#include "ui/window/health_header.h"
 #include "ui/window/main_window.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/drawer.h"
+#include "ui/window/status/health_header.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QLabel>
 #include <QPushButton>

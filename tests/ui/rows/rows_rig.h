@@ -3,7 +3,7 @@
 #include "app/links/console_insight.h"
 #include "app/links/network_link.h"
 #include "engine/common/model/inquiry.h"
-#include "engine/common/model/row_account.h"
+#include "engine/common/model/status/row_account.h"
 #include "tests/support/shown_words.h"
 #include "ui/overview/stage_card.h"
 #include "ui/window/main_window.h"

@@ -2,13 +2,13 @@
 #include "app/links/archive_link.h"
 #include "tests/engine/cluster/replica/nats_rig.h"
 #include "tests/ui/rows/rows_rig.h"
-#include "ui/bridge/waiting_rows.h"
+#include "ui/bridge/health/waiting_rows.h"
 #include "ui/overview/rows_view.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/overview_view.h"
 #include "ui/views/result_chart_panel.h"
 #include "ui/views/results_view.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QAction>
 #include <QCheckBox>

@@ -9,7 +9,7 @@
 #include "ui/views/load_charts_panel.h"
 #include "ui/widgets/time_picker.h"
 #include "ui/window/main_window.h"
-#include "ui/window/standing.h"
+#include "ui/window/status/standing.h"
 #include "ui/window/time_strip.h"
 
 #include <QApplication>

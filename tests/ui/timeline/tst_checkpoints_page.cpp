@@ -1,7 +1,7 @@
 // What the console offers for checkpoints and savepoints, and what it claims about a record.
 #include "tests/support/paint_counter.h"
 #include "tests/ui/timeline/edited_link.h"
-#include "ui/bridge/checkpoint_changes.h"
+#include "ui/bridge/commands/checkpoint_changes.h"
 #include "ui/timeline/savepoint_panel.h"
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
@@ -85,7 +85,7 @@ private Q_SLOTS:
     void restore_isOfferedOnlyWhileRetained_evenWhenPaused()
     {
         CheckpointsPage page;
-        const QPushButton* restore = buttonIn(page.view.details(), u"Restore"_s);
+        const QPushButton* restore = buttonIn(page.view.details(), u"Rewind"_s);
         page.timeline.selectCheckpoint(page.now.checkpoints[0]);
         QVERIFY(!restore->isEnabled());
         page.timeline.selectCheckpoint(page.now.checkpoints[1]);
@@ -148,13 +148,13 @@ private Q_SLOTS:
         CheckpointsPage page;
         page.pinFirst();
         QTRY_VERIFY_WITH_TIMEOUT(page.shows(u"4.0 MB"_s), 30'000);
-        buttonIn(page.panel, u"Restore"_s)->click();
+        buttonIn(page.panel, u"Rewind"_s)->click();
         QCOMPARE(page.sent(0).action, SavepointAction::kRestore);
 
         page.now.savepoints[0].state = SavepointState::kResharded;
         page.link.publish();
 
-        QTRY_VERIFY_WITH_TIMEOUT(!buttonIn(page.panel, u"Restore"_s)->isEnabled(), 30'000);
+        QTRY_VERIFY_WITH_TIMEOUT(!buttonIn(page.panel, u"Rewind"_s)->isEnabled(), 30'000);
         buttonIn(page.panel, u"Release"_s)->click();
         QCOMPARE(page.sent(1).action, SavepointAction::kRelease);
         QCOMPARE(page.sent(1).name, "a");

@@ -1,7 +1,7 @@
 // The timeline, the past and the health of a partitioned cluster.
 #include "tests/support/paint_counter.h"
 #include "tests/ui/timeline/edited_link.h"
-#include "ui/bridge/happenings.h"
+#include "ui/bridge/health/happenings.h"
 #include "ui/bridge/paced_redraw.h"
 #include "ui/bridge/stage_names.h"
 #include "ui/cluster/leader_rules.h"
@@ -13,7 +13,7 @@
 #include "ui/timeline/timeline_view.h"
 #include "ui/timeline/timeline_widget.h"
 #include "ui/views/events_view.h"
-#include "ui/window/drawer_rows.h"
+#include "ui/window/status/drawer_rows.h"
 
 #include <QAbstractButton>
 #include <QLabel>

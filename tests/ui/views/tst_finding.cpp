@@ -2,7 +2,7 @@
 #include "tests/support/console_bench.h"
 #include "tests/support/shown_words.h"
 #include "tests/support/still_link.h"
-#include "ui/bridge/health.h"
+#include "ui/bridge/health/health.h"
 #include "ui/models/locate_hits_model.h"
 #include "ui/theme/formatting.h"
 #include "ui/views/correlation_start.h"

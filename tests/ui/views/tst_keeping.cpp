@@ -4,7 +4,7 @@
 #include "tests/support/shown_words.h"
 #include "ui/board/board_view.h"
 #include "ui/board/shard_board.h"
-#include "ui/bridge/command_change.h"
+#include "ui/bridge/commands/command_change.h"
 #include "ui/bridge/console_settings.h"
 #include "ui/inspector/inspector_dock.h"
 #include "ui/views/correlation_view.h"
@@ -12,7 +12,7 @@
 #include "ui/views/streams_view.h"
 #include "ui/widgets/figure_list.h"
 #include "ui/window/command_palette.h"
-#include "ui/window/drawer.h"
+#include "ui/window/status/drawer.h"
 #include "ui/widgets/handbook.h"
 #include "ui/window/incident_report.h"
 #include "ui/window/keeping_acts.h"
@@ -22,7 +22,7 @@
 #include "ui/window/places.h"
 #include "ui/window/report_dialog.h"
 #include "ui/window/shortcut_sheet.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 #include "ui/window/time_strip.h"
 
 #include <QAction>

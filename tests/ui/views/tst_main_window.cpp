@@ -8,7 +8,7 @@
 #include "ui/theme/icons.h"
 #include "ui/views/events_view.h"
 #include "ui/window/main_window.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QAbstractItemView>
 #include <QAction>

@@ -9,13 +9,13 @@
 #include "ui/forecast/forecast_view.h"
 #include "ui/theme/formatting.h"
 #include "ui/window/command_palette.h"
-#include "ui/window/drawer.h"
+#include "ui/window/status/drawer.h"
 #include "ui/widgets/handbook.h"
 #include "ui/window/keeping_acts.h"
 #include "ui/window/limits_dialog.h"
 #include "ui/window/main_window.h"
 #include "ui/window/shortcut_sheet.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QAction>
 #include <QDirIterator>

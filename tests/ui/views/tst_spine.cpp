@@ -15,11 +15,11 @@
 #include "ui/widgets/shard_lanes.h"
 #include "ui/window/cluster_window.h"
 #include "ui/window/command_palette.h"
-#include "ui/window/drawer.h"
-#include "ui/window/health_header.h"
+#include "ui/window/status/drawer.h"
+#include "ui/window/status/health_header.h"
 #include "ui/window/main_window.h"
-#include "ui/window/status_message_bar.h"
-#include "ui/window/status_panels.h"
+#include "ui/window/status/status_message_bar.h"
+#include "ui/window/status/status_panels.h"
 #include "ui/window/time_strip.h"
 
 #include <QAction>

@@ -8,9 +8,9 @@
 #include "ui/theme/theme.h"
 #include "ui/views/events_view.h"
 #include "ui/views/load_charts.h"
-#include "ui/window/health_header.h"
+#include "ui/window/status/health_header.h"
 #include "ui/window/main_window.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QChartView>
 #include <QDateTime>

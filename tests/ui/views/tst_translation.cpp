@@ -6,6 +6,9 @@
 #include "ui/theme/translation.h"
 #include "ui/views/save_page.h"
 #include "ui/widgets/handbook.h"
+#include "engine/common/base/error_catalog.h"
+#include "engine/common/model/status/code_meanings.h"
+#include "ui/theme/coded_texts.h"
 #include "ui/window/main_window.h"
 
 #include <QDialogButtonBox>
@@ -146,7 +149,9 @@ private Q_SLOTS:
     void translation_hasThePlacesOfItsText();
     void text_translatedTwice_isTranslatedAlike();
     void wordOfTheEngine_isTranslated();
-    void sentenceOfTheEngine_isTranslatedWithAllItsParts();
+    void error_isTranslatedByItsCode_withItsValuesAndAdvice();
+    void error_ofAnotherVersion_keepsItsMessage();
+    void eventAndFinding_beginWithTheMeaningOfTheirCode();
     void number_hasAComma_butAPointInFiles();
     void menus_haveAKeyOfTheirOwn();
     void dialogOfQt_isGerman();
@@ -175,15 +180,10 @@ void TranslationTest::translation_thatNothingUses_isNamed()
         shown.insert({text.text, text.comment});
     // Qt's own texts are in no source of ours.
     const QSet<QString> said = fragments();
-    static const QRegularExpression kPlace{QStringLiteral("%L?[1-9]")};
     QStringList unused;
     for (const Entry& entry : entries()) {
         bool used = shown.contains({entry.source, entry.comment});
-        if (entry.context == QStringLiteral("engine")) {
-            const QStringList pieces = entry.source.split(kPlace);
-            used = std::all_of(pieces.begin(), pieces.end(),
-                               [&](const QString& piece) { return isMadeOf(piece, said); });
-        }
+        if (entry.context == QStringLiteral("engine")) used = isMadeOf(entry.source, said);
         if (!used && entry.context != QStringLiteral("Qt"))
             unused.append(QStringLiteral("%1:%2: no source says this any more, remove it: %3")
                               .arg(kFile)
@@ -233,6 +233,12 @@ void TranslationTest::wordOfTheEngine_isTranslated()
     addWords<StandbyWish>(words);
     for (int reason = 1; reason < kRejectReasonCount; ++reason)
         words.append(QString::fromUtf8(rejectReasonText(static_cast<RejectReason>(reason))));
+    for (const auto& meanings : {eventMeanings(), findingMeanings()})
+        for (const CodeMeaning& one : meanings)
+            words.append(QString::fromUtf8(one.meaning));
+    for (const ErrorDefinition& one : errorDefinitions())
+        for (const char* part : {one.text, one.advice})
+            if (one.kind && *part != '\0') words.append(QString::fromUtf8(part));
     const TextTranslator german(fullPath(kFile));
     QStringList missing;
     for (const QString& word : words)
@@ -242,31 +248,35 @@ void TranslationTest::wordOfTheEngine_isTranslated()
     QVERIFY2(sayNone(missing), "words of the engine without a translation: named above");
 }
 
-void TranslationTest::sentenceOfTheEngine_isTranslatedWithAllItsParts()
+void TranslationTest::error_isTranslatedByItsCode_withItsValuesAndAdvice()
 {
-    DrillSnapshot drill;
-    drill.target = 2;
-    drill.over = true;
-    drill.shards = 4;
-    drill.promisedMs = 1000;
-    drill.totalMs = 212;
-    QCOMPARE(engineText(describe(drill)),
-             QStringLiteral("Ausfall Knoten 2: 4 Shards nach 212 ms zur\u00FCck (Prognose 0 ms, "
-                            "Ziel 1000 ms): erkannt 0 ms, geladen 0 ms, Replay 0 ms mit "
-                            "insgesamt 0 Records; nichts ging verloren"));
-    QCOMPARE(engineText("recovery target 0.50 s: node load forecast 23 %, this shard 4 %"),
-             QStringLiteral("Wiederherstellungsziel 0,50 s: erwartete Knotenlast 23 %, davon "
-                            "4 % f\u00FCr diesen Shard"));
-    QCOMPARE(
-        engineText("  interval: shard 5: checkpoint every 1000 ms, was 500: low: predicted 4 % "
-                   "of a node (12 s earlier)"),
-        QStringLiteral("  Intervall: Shard 5: Checkpoint alle 1000 ms, vorher 500: niedrig: "
-                       "Prognose 4 % eines Knotens (12 s davor)"));
-    QCOMPARE(engineText("  last moved: shard 5 moves from node 1 to node 2 (12 s earlier)"),
-             QStringLiteral("  zuletzt umgezogen: Shard 5 zieht um: Knoten 1 \u2192 Knoten 2 "
-                            "(12 s davor)"));
-    const std::string unknown = "node 2 said something that nobody has heard before";
-    QCOMPARE(engineText(unknown), QString::fromStdString(unknown));
+    const Error error = errorOf(ErrorReason::kNodeOutOfRange, {7, 3}).during("plan 2");
+    QCOMPARE(errorText(error), QStringLiteral("plan 2: Knoten 7 gibt es nicht: W\u00E4hlen Sie 0 "
+                                              "bis 3 [node-out-of-range]"));
+    QCOMPARE(errorDetails(error),
+             QStringLiteral("code: node-out-of-range\nnode: 7\nlast: 3\nadvice: use 0 to 3\n"));
+    QCOMPARE(errorText(errorOf(ErrorReason::kNoSuchShard, {5})),
+             QStringLiteral("Shard 5 gibt es nicht [no-such-shard]"));
+}
+
+void TranslationTest::error_ofAnotherVersion_keepsItsMessage()
+{
+    Error error = errorOf(ErrorReason::kNodeOutOfRange, {7, 3});
+    const QString english = QString::fromStdString(error.message);
+    error.values.pop_back();
+    QCOMPARE(errorText(error), english + QStringLiteral(" [node-out-of-range]"));
+    for (const auto reason : {ErrorReason::kUnspecified, static_cast<ErrorReason>(127)}) {
+        error.reason = reason;
+        QCOMPARE(errorText(error), english);
+    }
+}
+
+void TranslationTest::eventAndFinding_beginWithTheMeaningOfTheirCode()
+{
+    QCOMPARE(eventText({.text = "node 2 has exited", .code = EventCode::kNodeExited}),
+             QStringLiteral("Knoten beendet: node 2 has exited"));
+    QCOMPARE(findingText("disk-low", "1 GB left"), QStringLiteral("Platte knapp: 1 GB left"));
+    QCOMPARE(findingText("of-a-later-version", "1 GB left"), QStringLiteral("1 GB left"));
 }
 
 void TranslationTest::number_hasAComma_butAPointInFiles()

@@ -3,7 +3,7 @@
 #include "tests/support/scripted_link.h"
 #include "tests/support/shown_words.h"
 #include "ui/board/board_view.h"
-#include "ui/bridge/happenings.h"
+#include "ui/bridge/health/happenings.h"
 #include "ui/bridge/policy_scores.h"
 #include "ui/cluster/leader_timeline.h"
 #include "ui/forecast/forecast_view.h"
@@ -13,9 +13,9 @@
 #include "ui/views/correlation_start.h"
 #include "ui/views/correlation_view.h"
 #include "ui/views/save_page.h"
-#include "ui/window/health_header.h"
+#include "ui/window/status/health_header.h"
 #include "ui/window/main_window.h"
-#include "ui/window/status_message_bar.h"
+#include "ui/window/status/status_message_bar.h"
 
 #include <QLineEdit>
 #include <QTabWidget>

@@ -1,7 +1,7 @@
 #pragma once
 // A temporary folder with a real SQL service, and data for it.
 #include "app/console/workbench/local_sql.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "tests/engine/cluster/replica/nats_rig.h"
 
 #include <QDateTime>

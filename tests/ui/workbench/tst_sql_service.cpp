@@ -1,5 +1,5 @@
 // The workbench without widgets: the catalog, generated tables, the form's SQL and live queries.
-#include "engine/connectors/broker/kafka_client.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
 #include "engine/connectors/parquet/parquet_library.h"
 #include "engine/connectors/sink/real/postgres_connection.h"
 #include "engine/connectors/sink/real/sqlite_connection.h"

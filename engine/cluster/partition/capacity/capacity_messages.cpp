@@ -1,6 +1,6 @@
 #include "engine/cluster/partition/capacity/capacity_messages.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/control/scaling/capacity_inputs.h"

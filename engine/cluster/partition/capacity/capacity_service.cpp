@@ -1,5 +1,6 @@
 #include "engine/cluster/partition/capacity/capacity_service.h"
 
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/wire/codec.h"
 #include "engine/control/memory/load_archive.h"
 #include "engine/control/scaling/capacity_keeper.h"
@@ -98,8 +99,7 @@ public:
                          "the cluster still writes an older data format: upgrade every machine "
                          "first"};
         if (command.expectVersion != 0 && command.expectVersion != port_.view.table().version)
-            return Error{Errc::kStale,
-                         "the partition table has changed: review the change and try again"};
+            return errorOf(ErrorReason::kPartitionTableChanged);
         Command unversioned = command;
         unversioned.expectVersion = 0;
         Effects effects;
@@ -171,7 +171,7 @@ private:
             const std::uint32_t shards = port_.view.describe(0).shards;
             if (shards == 0 || state().requested <= shards) return {state().requested};
             return {shards,
-                    "more nodes are wanted than there are shards: add shards with `ctl rescale`"};
+                    "more nodes are wanted than there are shards: add shards with `ctl reshard`"};
         }
         const Nanos now = port_.view.now();
         if (totals.operators > kOperatorShareForGuests * totals.load)

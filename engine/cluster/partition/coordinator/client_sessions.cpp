@@ -1,6 +1,7 @@
 #include "engine/cluster/partition/coordinator/client_sessions.h"
 
 #include "engine/cluster/membership/machine_door.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/wire/partition_codec.h"
 #include "engine/common/wire/senders.h"
 
@@ -24,9 +25,7 @@ void ClientSessions::send(const std::string& client, const Message& message)
 Status ClientSessions::watch(const std::string& client, const Command& command)
 {
     if (!watchers_.contains(client) && watchers_.size() >= kWatchersMax)
-        return Error{Errc::kBusy,
-                     std::to_string(kWatchersMax)
-                         + " consoles are already connected: close one and connect again"};
+        return errorOf(ErrorReason::kTooManyConsoles, {kWatchersMax});
     Watcher& watcher = watchers_[client];
     const auto* follow = std::get_if<FollowCommand>(&command.body);
     const bool whole = watcher.whole || watcher.partition != command.partition || follow == nullptr

@@ -1,5 +1,7 @@
 #include "engine/cluster/partition/coordinator/cluster_numbers.h"
 
+#include "engine/common/base/error_catalog.h"
+
 #include <algorithm>
 #include <charconv>
 
@@ -26,6 +28,22 @@ std::string textInCluster(std::uint32_t partition, std::string_view text)
         text.remove_prefix(taken);
     }
     return out;
+}
+
+Error errorInCluster(std::uint32_t partition, const Error& error)
+{
+    Error renumbered = error.withoutAdvice();
+    renumbered.message = textInCluster(partition, renumbered.message);
+    const ErrorDefinition* const wording = wordingOf(error);
+    const auto names = wording != nullptr ? wording->valueNames() : std::vector<std::string>();
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        const bool isShard = names[i] == "shard" || names[i] == "other";
+        const std::string noun = isShard                                    ? "shard "
+                                 : names[i] == "plan" || names[i] == "undo" ? "plan "
+                                                                            : "";
+        renumbered.values[i] = textInCluster(partition, noun + error.values[i]).substr(noun.size());
+    }
+    return renumbered.withAdvice(textInCluster(partition, error.advice()));
 }
 
 }  // namespace foreshard

@@ -1,5 +1,6 @@
 #pragma once
 // The numbers by which clients know the shards, plans and proposals of all partitions. Pure.
+#include "engine/common/base/error.h"
 #include "engine/common/base/ids.h"
 #include "engine/common/model/scaling/partition_snapshot.h"
 
@@ -18,5 +19,7 @@ constexpr ShardId shardInCluster(std::uint32_t partition, ShardId shard)
 }
 // Renumbers "shard 3", "plan 3" and "proposal 3" in a partition's message, except in quotes.
 std::string textInCluster(std::uint32_t partition, std::string_view text);
+// The same for the message, the advice and the values of an error.
+Error errorInCluster(std::uint32_t partition, const Error& error);
 
 }  // namespace foreshard

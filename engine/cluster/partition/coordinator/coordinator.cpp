@@ -3,8 +3,9 @@
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/common/model/event_logging.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/status/event_logging.h"
 #include "engine/common/model/version_skew.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/partition_codec.h"
@@ -347,9 +348,7 @@ Status Coordinator::authorize(const std::string& from, Command& command)
     if (onlyAsks(command)) return {};
     if (peer && peer->role != PeerRole::kOperator) {
         refused(command.actor + " sent a command that requires the operator role");
-        return Error{Errc::kReadOnly, command.actor
-                                          + " has read-only access: this key has the role viewer: "
-                                            "use a key with the role operator"};
+        return errorOf(ErrorReason::kViewerKey, {command.actor});
     }
     if (command.protocol != kProtocol)
         return Error{Errc::kReadOnly, skewText({.client = command.protocol})};
@@ -381,7 +380,7 @@ Status Coordinator::dispatch(const std::string& from, const Command& command)
     const bool asksStatus = std::holds_alternative<StatusCommand>(body);
     if (!view_.isComplete()) {
         if (asksStatus) return {};  // clients ask again
-        return Error{Errc::kBusy, "the leader is still starting: try again in a moment"};
+        return errorOf(ErrorReason::kLeaderStarting);
     }
     // ClusterDriver would compare the version with a shard map. The clients of an undivided cluster
     // see the version of the partition's map, and the others that of the table.

@@ -1,6 +1,7 @@
 #include "engine/cluster/partition/coordinator/coordinator_core.h"
 
 #include "engine/cluster/partition/coordinator/undivided_rules.h"
+#include "engine/common/base/error_catalog.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/model/scaling/release_command.h"
 
@@ -41,10 +42,7 @@ void releasePins(PartitionTable& table)
         row.isPinned = false;
 }
 
-Error noOtherMachine()
-{
-    return {Errc::kBusy, "no other machine can take partitions: start, add or uncordon one"};
-}
+Error noOtherMachine() { return errorOf(ErrorReason::kNoMachineAvailable); }
 
 Error notForCoordinator(const CommandBody& body)
 {
@@ -53,7 +51,7 @@ Error notForCoordinator(const CommandBody& body)
     if (std::holds_alternative<MemberCommand>(body))
         return {Errc::kInvalid,
                 "a cluster's members are its machines: use `cluster join` and `cluster leave`"};
-    return {Errc::kInvalid, "this command applies to one partition: add --partition"};
+    return errorOf(ErrorReason::kNeedsPartition);
 }
 
 }  // namespace
@@ -366,8 +364,7 @@ bool CoordinatorCore::isDrained(const std::string& machine) const
 Result<std::string> CoordinatorCore::execute(const Command& command)
 {
     if (command.expectVersion != 0 && command.expectVersion != draft_.version)
-        return Error{Errc::kStale,
-                     "the partition table has changed: review the change and try again"};
+        return errorOf(ErrorReason::kPartitionTableChanged);
     CoordinatorCore trial = *this;
     CoordinatorCore& core = command.dryRun ? trial : *this;
     using Text = Result<std::string>;
@@ -398,14 +395,10 @@ Result<std::string> CoordinatorCore::move(const MovePartitionCommand& command)
                                ? placement().leastLoaded(Fitness::kSuspect, row.owner)
                                : command.machine;
     if (to.empty()) return noOtherMachine();
-    if (view_.host(to) == nullptr)
-        return Error{Errc::kNotFound, "there is no such machine: check the name"};
+    if (view_.host(to) == nullptr) return errorOf(ErrorReason::kNoSuchMachine);
     if (fitness(to) == Fitness::kUnavailable)
-        return Error{
-            Errc::kBusy,
-            "machine " + to + " is unreachable, leaving or not a node: choose another one"};
-    if (isListed(draft_.draining, to))
-        return Error{Errc::kBusy, "machine " + to + " is drained: uncordon it first"};
+        return errorOf(ErrorReason::kMachineUnavailable, {to});
+    if (isListed(draft_.draining, to)) return errorOf(ErrorReason::kMachineDrained, {to});
     if (to != destinationOf(row)) beginMove(row, to, "requested by an operator");
     row.isPinned = true;
     return moveText(row.partition, to);
@@ -416,8 +409,7 @@ Result<std::string> CoordinatorCore::cordon(NodeId node, bool lift, bool drain)
     const auto host = std::ranges::find_if(view_.hosts(), [node](const auto& one) {
         return one.second.machine.is(MachineRole::kNode) && one.second.machine.node == node;
     });
-    if (host == view_.hosts().end())
-        return Error{Errc::kNotFound, nameOf(node) + ": no such node: see `nodes`"};
+    if (host == view_.hosts().end()) return errorOf(ErrorReason::kNoSuchNode, {node.value});
     const std::string& name = host->first;
     if (drain && placement().leastLoaded(Fitness::kSuspect, name).empty()) return noOtherMachine();
     setListed(draft_.cordoned, name, !lift);

@@ -4,7 +4,7 @@
 #include "engine/cluster/membership/roster_keeper.h"
 #include "engine/cluster/partition/coordinator/client_sessions.h"
 #include "engine/cluster/partition/coordinator/service_network.h"
-#include "engine/common/model/history.h"
+#include "engine/common/model/status/history.h"
 
 namespace foreshard {
 

@@ -10,7 +10,7 @@
 #include "engine/cluster/membership/roster_keeper.h"
 #include "engine/cluster/partition/coordinator/agent.h"
 #include "engine/cluster/partition/coordinator/coordinator_service.h"
-#include "engine/common/model/history.h"
+#include "engine/common/model/status/history.h"
 
 namespace foreshard {
 

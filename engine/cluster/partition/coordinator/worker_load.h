@@ -1,7 +1,7 @@
 #pragma once
 // WorkerLoad turns the load of a worker's shards into the load of its partition, by adding the time
 // that the rest of the worker uses. Pure: the worker reads the clocks.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <deque>
 #include <optional>

@@ -2,7 +2,7 @@
 // What a worker reports, and how the reports add up to the cluster's status. A summary is a
 // snapshot without its long lists and with one entry in `partitions`, so encode() and decode()
 // carry it between processes. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 namespace foreshard {
 

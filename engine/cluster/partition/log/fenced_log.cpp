@@ -3,7 +3,7 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/mutant.h"
 #include "engine/common/wire/varint.h"
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 
 #include <algorithm>
 

@@ -7,7 +7,7 @@
 #include "engine/common/env/repository.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/varint.h"
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 #include "engine/storage/box/box_segments.h"
 #include "engine/storage/checkpoint/checkpoint_object.h"
 #include "engine/storage/control_log/savepoints.h"
@@ -37,7 +37,7 @@ Error missingCheckpoints(const std::string& whyNoReplay)
         .withAdvice(
             "start every machine that ran the partition recently, so that its local copy "
             "repairs the repository, or restore the repository's data; if neither exists, see "
-            "docs/operating/data-loss.md");
+            "docs/appendix/data-loss.md");
 }
 
 // Its state from a split or merge is in no valid checkpoint, and frames cannot rebuild it.

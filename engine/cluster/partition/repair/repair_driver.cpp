@@ -4,7 +4,7 @@
 #include "engine/cluster/partition/repair/log_repair.h"
 #include "engine/common/wire/varint.h"
 #include "engine/connectors/repository/copies/copied_repository.h"
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 
 namespace foreshard {
 namespace {

@@ -97,7 +97,7 @@ Result<bool> GenerationCoordinator::take(const std::string& client, const Comman
         // A failing job is replaced without a savepoint.
         if (isStoppedByBackup() && !(command.dryRun && hasFailingPartition(port_.view)))
             return Error{Errc::kInvalid,
-                         "`cluster backup --stop` has stopped the sources: run `foreshard cluster "
+                         "`backup --stop` has stopped the sources: run `foreshard cluster "
                          "resume` first"};
         renewedAt_ = port_.env.strand.now();
         if (!command.dryRun) return savepoints_.take(client, command);

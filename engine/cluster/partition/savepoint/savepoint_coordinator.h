@@ -8,7 +8,7 @@ namespace foreshard {
 
 inline constexpr char kStoppedJobKey[] = "job-stopped";
 inline constexpr char kStoppedByBackup[] =
-    "`cluster backup --stop` has stopped the source: see `cluster resume`";
+    "`backup --stop` has stopped the source: see `cluster resume`";
 
 class SavepointCoordinator final : public CoordinatorService {
 public:

@@ -2,21 +2,21 @@ fs_add_module(engine_env_real
     SOURCES
         cage.cpp
         cgroup_limits.cpp
-        compressed_file.cpp
+        files/compressed_file.cpp
         crash_handler.cpp
-        direct_writer.cpp
-        directory_owner.cpp
-        file_shrinker.cpp
+        files/direct_writer.cpp
+        files/directory_owner.cpp
+        files/file_shrinker.cpp
         helper_thread.cpp
-        lock_probe.cpp
+        files/lock_probe.cpp
         mapped_witness.cpp
-        posix_disk.cpp
-        posix_file.cpp
-        posix_file_tree.cpp
-        posix_file_watch.cpp
-        posix_input.cpp
+        files/posix_disk.cpp
+        files/posix_file.cpp
+        files/posix_file_tree.cpp
+        files/posix_file_watch.cpp
+        files/posix_input.cpp
         posix_io.cpp
-        private_file.cpp
+        files/private_file.cpp
         process_stats.cpp
         quota_strand.cpp
         secret_source.cpp
@@ -26,7 +26,7 @@ fs_add_module(engine_env_real
         thread_reserve.cpp
         thread_timer.cpp
         time_account.cpp
-        whole_file.cpp
+        files/whole_file.cpp
         worker_pool.cpp
         write_times.cpp
     DEPENDS fs_engine_env fs_engine_model

@@ -8,7 +8,7 @@
 #include "engine/common/base/ids.h"
 #include "engine/common/base/result.h"
 #include "engine/common/env/operator_watch.h"
-#include "engine/common/model/dead_letter.h"
+#include "engine/common/model/rows/dead_letter.h"
 
 #include <cstdint>
 #include <memory>

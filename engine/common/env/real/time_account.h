@@ -2,7 +2,7 @@
 // TimeAccount measures what the threads of one engine spend their time on. A thread belongs to the
 // account of the thread that has started it. Its processor time counts for the kind of work that
 // its name stands for, except inside a TimedWork.
-#include "engine/common/model/diagnosis.h"
+#include "engine/common/model/status/diagnosis.h"
 
 #include <functional>
 #include <memory>

@@ -3,7 +3,7 @@
 // rules are in engine/cluster/partition/coordinator.
 #include "engine/common/base/shared_bytes.h"
 #include "engine/common/model/scaling/loss_report.h"
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <algorithm>
 #include <variant>

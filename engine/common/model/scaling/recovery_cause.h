@@ -1,7 +1,7 @@
 #pragma once
 // A new worker reports that its shards have recovered, but cannot know why it was started. The
 // cluster's milestones tell. Pure.
-#include "engine/common/model/snapshot.h"
+#include "engine/common/model/status/snapshot.h"
 
 #include <algorithm>
 #include <optional>

@@ -4,7 +4,7 @@
 #include "engine/connectors/broker/logs/jetstream_reader.h"
 #include "engine/connectors/broker/logs/log_creation.h"
 #include "engine/connectors/broker/logs/log_thread.h"
-#include "engine/connectors/format/json_scan.h"
+#include "engine/connectors/format/json/json_scan.h"
 
 #include <algorithm>
 #include <openssl/evp.h>

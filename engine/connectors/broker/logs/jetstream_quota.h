@@ -1,7 +1,7 @@
 #pragma once
 // JetStreamQuota finds the limits that apply to one stream. One thread at a time; calls block.
 #include "engine/common/env/broker_log.h"
-#include "engine/connectors/broker/jetstream_api.h"
+#include "engine/connectors/broker/nats/jetstream_api.h"
 
 namespace foreshard {
 

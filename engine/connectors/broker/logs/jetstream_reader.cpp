@@ -1,6 +1,6 @@
 #include "engine/connectors/broker/logs/jetstream_reader.h"
 
-#include "engine/connectors/broker/jetstream_api.h"
+#include "engine/connectors/broker/nats/jetstream_api.h"
 
 #include <algorithm>
 

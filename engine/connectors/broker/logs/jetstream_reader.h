@@ -3,7 +3,7 @@
 // source's NatsConsumer, it needs no thread, and its requests overlap, so that no message waits
 // for the next request. One thread at a time; the link outlives the reader.
 #include "engine/common/env/broker_log.h"
-#include "engine/connectors/broker/shared_nats.h"
+#include "engine/connectors/broker/nats/shared_nats.h"
 
 namespace foreshard {
 

@@ -1,6 +1,6 @@
 #pragma once
 // The consumers that all Kafka logs of a process share. A consumer lives while a log uses it.
-#include "engine/connectors/broker/kafka_client.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
 
 #include <set>
 #include <vector>

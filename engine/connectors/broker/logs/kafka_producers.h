@@ -1,7 +1,7 @@
 #pragma once
 // The producers that all Kafka logs of a process share. Any thread.
 #include "engine/common/base/bytes.h"
-#include "engine/connectors/broker/kafka_client.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
 
 #include <condition_variable>
 #include <map>

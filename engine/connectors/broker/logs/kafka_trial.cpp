@@ -1,7 +1,7 @@
 #include "engine/connectors/broker/logs/kafka_trial.h"
 
 #include "engine/common/base/error_reason.h"
-#include "engine/connectors/broker/kafka_topics.h"
+#include "engine/connectors/broker/kafka/kafka_topics.h"
 #include "engine/connectors/broker/logs/kafka_log.h"
 #include "engine/connectors/broker/logs/log_creation.h"
 

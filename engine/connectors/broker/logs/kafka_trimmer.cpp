@@ -1,6 +1,6 @@
 #include "engine/connectors/broker/logs/kafka_trimmer.h"
 
-#include "engine/connectors/broker/kafka_topics.h"
+#include "engine/connectors/broker/kafka/kafka_topics.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
 #include "engine/connectors/broker/logs/log_creation.h"
 
 #include "engine/common/base/error_reason.h"
-#include "engine/connectors/broker/kafka_topics.h"
+#include "engine/connectors/broker/kafka/kafka_topics.h"
 
 namespace foreshard {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 // Creates the stream or topic of a log. An existing one is no error. Any thread.
-#include "engine/connectors/broker/jetstream_api.h"
-#include "engine/connectors/broker/kafka_client.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
+#include "engine/connectors/broker/nats/jetstream_api.h"
 
 namespace foreshard {
 

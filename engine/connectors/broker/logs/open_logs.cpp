@@ -1,11 +1,11 @@
 #include "engine/connectors/broker/logs/open_logs.h"
 
-#include "engine/connectors/broker/jetstream_trial.h"
-#include "engine/connectors/broker/kafka_topics.h"
+#include "engine/connectors/broker/kafka/kafka_topics.h"
 #include "engine/connectors/broker/logs/jetstream_log.h"
 #include "engine/connectors/broker/logs/kafka_log.h"
 #include "engine/connectors/broker/logs/kafka_trial.h"
 #include "engine/connectors/broker/logs/log_creation.h"
+#include "engine/connectors/broker/nats/jetstream_trial.h"
 
 #include <array>
 #include <cinttypes>

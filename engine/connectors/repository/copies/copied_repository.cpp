@@ -1,6 +1,6 @@
 #include "engine/connectors/repository/copies/copied_repository.h"
 
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 
 namespace foreshard {
 namespace {

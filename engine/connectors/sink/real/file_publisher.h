@@ -4,7 +4,7 @@
 // it away. One that cannot be compressed appears as it is. One whose name is taken stays hidden.
 #include "engine/common/base/log.h"
 #include "engine/common/env/real/strand_thread.h"
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/output.h"
 #include "engine/connectors/sink/closed_files.h"
 
 #include <atomic>

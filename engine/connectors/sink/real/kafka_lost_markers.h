@@ -2,7 +2,7 @@
 // Kafka 4.3 and 4.4 end a transaction without writing its markers to partitions that have no leader
 // (KAFKA-20734). The producer's next marker then decides the messages of each such partition
 // separately, so rows could be committed while their progress is aborted, or the reverse.
-#include "engine/connectors/broker/kafka_client.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
 
 #include <cstdint>
 #include <span>

@@ -3,7 +3,7 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/time.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/connectors/broker/kafka_topics.h"
+#include "engine/connectors/broker/kafka/kafka_topics.h"
 #include "engine/connectors/sink/keyed_messages.h"
 #include "engine/connectors/sink/real/kafka_lost_markers.h"
 #include "engine/connectors/sink/real/oversized_rows.h"

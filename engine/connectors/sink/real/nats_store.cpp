@@ -1,7 +1,7 @@
 #include "engine/connectors/sink/real/nats_store.h"
 
 #include "engine/common/base/error_reason.h"
-#include "engine/connectors/broker/nats_client.h"
+#include "engine/connectors/broker/nats/nats_client.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/sink/commit_plan.h"
 #include "engine/connectors/sink/real/oversized_rows.h"

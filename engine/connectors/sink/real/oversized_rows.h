@@ -1,7 +1,7 @@
 #pragma once
 // OversizedRows is what the broker sinks share about a row that no message can hold: with
 // on-refused=skip, they store the row elsewhere in pieces (FORMAT.md). Opens nothing.
-#include "engine/common/model/output.h"
+#include "engine/common/model/rows/output.h"
 #include "engine/connectors/broker/broker_address.h"
 
 #include <functional>

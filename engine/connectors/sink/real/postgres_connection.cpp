@@ -10,6 +10,7 @@
 #include "engine/connectors/sink/sql_values.h"
 #include "engine/connectors/sink/table_binding.h"
 
+#include <cstring>
 #include <algorithm>
 #include <bit>
 #include <condition_variable>
@@ -392,10 +393,12 @@ Result<std::shared_ptr<pg_conn>> logInToPostgres(PostgresSettings settings)
     if (PQstatus(connection.get()) == CONNECTION_OK) return connection;
     const char* const password = PQpass(connection.get());
     const bool hasPassword = password != nullptr && *password != '\0';
+    // The server looks for the database only after it has accepted the login.
+    const bool lacksDatabase = std::strstr(PQerrorMessage(connection.get()), ":  3D000") != nullptr;
     return Error{
         Errc::kInvalid,
         reason + ": check database, user, password and the other settings",
-        hasPassword ? ErrorReason::kUnspecified : ErrorReason::kNoCredentials};
+        hasPassword || lacksDatabase ? ErrorReason::kUnspecified : ErrorReason::kNoCredentials};
 }
 
 std::unique_ptr<SqlConnection> postgresConnection(PostgresSettings settings)

@@ -3,7 +3,7 @@
 #include "engine/common/base/byte_scan.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/overloaded.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/sqlite/sqlite.h"
 #include "engine/connectors/sink/bulk_rows.h"

@@ -4,7 +4,7 @@
 // file is renamed, copied or compressed, and on every machine. Pure.
 #include "engine/common/base/partition_share.h"
 #include "engine/common/base/split_mix.h"
-#include "engine/connectors/source/file_ledger.h"
+#include "engine/connectors/source/files/file_ledger.h"
 
 #include <utility>
 

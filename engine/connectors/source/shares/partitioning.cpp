@@ -1,7 +1,7 @@
 #include "engine/connectors/source/shares/partitioning.h"
 
 #include "engine/common/model/connectors/registry.h"
-#include "engine/common/model/job.h"
+#include "engine/common/model/job/job.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/source_kinds.h"

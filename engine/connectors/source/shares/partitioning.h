@@ -2,7 +2,7 @@
 // What a kafka: or nats: source declares with partitioned-by=, partitioner= and partitions=. Pure.
 #include "engine/common/base/names.h"
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 
 #include <optional>
 

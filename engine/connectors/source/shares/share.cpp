@@ -1,7 +1,7 @@
 #include "engine/connectors/source/shares/share.h"
 
 #include "engine/connectors/format/source_kinds.h"
-#include "engine/connectors/source/file_names.h"
+#include "engine/connectors/source/files/file_names.h"
 #include "engine/connectors/source/shares/partitioning.h"
 
 namespace foreshard {

@@ -2,8 +2,8 @@
 // A split or merge forces a sink to commit. BoundaryDrain first lets the shards of that output
 // finish the work that their frames have left, so that the commit has whole steps. See
 // docs/internals/rounds.md. Pure.
-#include "engine/common/model/frame.h"
 #include "engine/common/model/message.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/dataflow/edge/rounds/round_rules.h"
 #include "engine/dataflow/edge/stages/stage_progress.h"
 

@@ -2,7 +2,7 @@
 // RoundCore divides the rows of a pipeline into rounds, and lets each stage receive them in the
 // order of their rounds. docs/internals/rounds.md has the protocol and its terms. Stages are
 // indexes into Plan::stages. Pure.
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/dataflow/edge/rounds/boundary_drain.h"
 #include "engine/dataflow/edge/rounds/commit_points.h"
 #include "engine/dataflow/edge/rounds/round_pace.h"

@@ -1,7 +1,7 @@
 #include "engine/dataflow/edge/shuffle/shuffled_source.h"
 
-#include "engine/common/model/key_hash.h"
-#include "engine/common/model/record_gather.h"
+#include "engine/common/model/rows/key_hash.h"
+#include "engine/common/model/rows/record_gather.h"
 #include "engine/common/wire/column_codec.h"
 #include "engine/common/wire/varint.h"
 #include "engine/connectors/source/row_origins.h"

@@ -2,7 +2,7 @@
 
 #include "engine/common/base/append_computed.h"
 #include "engine/common/base/split_mix.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/common/wire/column_codec.h"
 #include "engine/common/wire/linked_frame.h"
 #include "engine/query/pipeline/row_classes.h"

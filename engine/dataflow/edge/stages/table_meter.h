@@ -1,6 +1,6 @@
 #pragma once
 // TableMeter describes the source tables of a SQL job, with their counts and rates. Pure.
-#include "engine/common/model/source_snapshot.h"
+#include "engine/common/model/status/source_snapshot.h"
 #include "engine/dataflow/edge/block_cutter.h"
 #include "engine/dataflow/edge/stages/stage_progress.h"
 #include "engine/query/pipeline/plan.h"

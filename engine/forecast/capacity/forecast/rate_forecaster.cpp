@@ -1,6 +1,6 @@
 #include "engine/forecast/capacity/forecast/rate_forecaster.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 
 #include <cmath>
 #include <limits>

@@ -1,7 +1,7 @@
 #include "engine/forecast/predict/capacity/capacity_training.h"
 
 #include "engine/common/base/split_mix.h"
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/forecast/capacity/capacity_rule.h"
 #include "engine/forecast/predict/capacity/torch_load_network.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 // A recording has the shard model's inputs from running jobs, as CSV with one line for each shard
-// and tick. docs/reference/model-card.md lists the columns.
+// and tick. docs/appendix/tuning/model-card.md lists the columns.
 #include "engine/common/base/bytes.h"
 #include "engine/forecast/predict/forecast_model.h"
 

@@ -1,9 +1,9 @@
 // Applies Debezium's changes to the rows of a table. docs/internals/changelogs.md explains the
 // rules for repeated events, key changes and the order of input partitions.
 #include "engine/common/wire/little_endian.h"
+#include "engine/query/pipeline/operators/aggregation/key_groups.h"
 #include "engine/query/pipeline/operators/change_bucket.h"
 #include "engine/query/pipeline/operators/change_spans.h"
-#include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 // Conditions on now(). Each distinct row has a timer for the next moment at which one of them
 // changes. See FORMAT.md.
-#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/aggregation/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/scalar/evaluator.h"
 

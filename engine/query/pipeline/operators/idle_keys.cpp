@@ -2,7 +2,7 @@
 // slot has its own queue of keys, which the slot's next rows work off. See FORMAT.md.
 #include "engine/query/pipeline/operators/idle_keys.h"
 
-#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/aggregation/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/operators/sorted_map.h"

@@ -1,7 +1,7 @@
 // Emits each row of an insert-only table once, even if the table is copied again, and reports rows
 // that have changed or vanished. See FORMAT.md.
+#include "engine/query/pipeline/operators/aggregation/key_groups.h"
 #include "engine/query/pipeline/operators/change_bucket.h"
-#include "engine/query/pipeline/operators/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/operators/table_digest.h"
 #include "engine/query/pipeline/steps/debezium_events.h"

@@ -1,6 +1,6 @@
 #pragma once
 // OverFrames computes the calls of an OVER clause for consecutive rows of one key.
-#include "engine/query/pipeline/operators/accumulator.h"
+#include "engine/query/pipeline/operators/aggregation/accumulator.h"
 
 #include <deque>
 

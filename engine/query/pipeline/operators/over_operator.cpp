@@ -1,6 +1,6 @@
 // OVER. A key's rows are in a SortedMap, each with the results that were emitted for it. After a
 // change, the rows that it can affect are computed again.
-#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/aggregation/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/operators/over_backlog.h"
 #include "engine/query/pipeline/operators/over_frames.h"

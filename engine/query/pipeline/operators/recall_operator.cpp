@@ -1,5 +1,5 @@
 // Keeps the rows that a lookup has made of each row, so that a retraction withdraws the same ones.
-#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/aggregation/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/operators/sorted_map.h"

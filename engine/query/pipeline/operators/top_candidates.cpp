@@ -1,6 +1,6 @@
 #include "engine/query/pipeline/operators/top_candidates.h"
 
-#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/aggregation/key_groups.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 
 #include <algorithm>

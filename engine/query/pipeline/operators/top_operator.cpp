@@ -1,6 +1,6 @@
 // Top-N. A key's rows are in a SortedMap, under their sort key and a number that orders equal rows.
 // Without retractions only the first rows are kept; with them, any row may move up later.
-#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/aggregation/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/operators/sorted_map.h"

@@ -1,7 +1,7 @@
 // GROUP BY with tumbling windows. Each window of a key is a group, whose timer is the window's end.
-#include "engine/query/pipeline/operators/group_entries.h"
+#include "engine/query/pipeline/operators/aggregation/group_entries.h"
+#include "engine/query/pipeline/operators/aggregation/partial_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
-#include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
 
 #include <numeric>

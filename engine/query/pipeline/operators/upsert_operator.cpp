@@ -1,6 +1,6 @@
 // Turns upserts and deletes by key into a changelog. A key's entry holds its packed row.
 #include "engine/query/pipeline/change_rows.h"
-#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/aggregation/key_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
 
 #include <algorithm>

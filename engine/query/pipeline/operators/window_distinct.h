@@ -1,6 +1,6 @@
 #pragma once
 // WindowDistinct holds the arguments of one key's DISTINCT calls, by pane. See FORMAT.md.
-#include "engine/query/pipeline/operators/accumulator.h"
+#include "engine/query/pipeline/operators/aggregation/accumulator.h"
 #include "engine/query/pipeline/operators/sorted_map.h"
 #include "engine/query/pipeline/operators/stage_operator.h"
 

@@ -1,10 +1,10 @@
 // GROUP BY with a window. A key's rows are aggregated in panes, which no window boundary divides; a
 // session is one pane that grows. The key's timer is the end of its next window.
-#include "engine/query/pipeline/operators/collected_values.h"
-#include "engine/query/pipeline/operators/key_groups.h"
+#include "engine/query/pipeline/operators/aggregation/collected_values.h"
+#include "engine/query/pipeline/operators/aggregation/key_groups.h"
+#include "engine/query/pipeline/operators/aggregation/pane_totals.h"
+#include "engine/query/pipeline/operators/aggregation/partial_groups.h"
 #include "engine/query/pipeline/operators/operator_kinds.h"
-#include "engine/query/pipeline/operators/pane_totals.h"
-#include "engine/query/pipeline/operators/partial_groups.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/operators/sorted_map.h"
 #include "engine/query/pipeline/operators/window_distinct.h"

@@ -2,7 +2,7 @@
 // array of that element, so that it has the text that the array would store.
 #include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/pipeline/scalar/function_table.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 namespace foreshard::sql {

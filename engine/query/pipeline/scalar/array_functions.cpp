@@ -3,9 +3,9 @@
 #include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/pipeline/scalar/evaluator.h"
 #include "engine/query/pipeline/scalar/function_table.h"
-#include "engine/query/pipeline/scalar/json_forms.h"
-#include "engine/query/pipeline/scalar/json_view.h"
-#include "engine/query/pipeline/scalar/unicode_text.h"
+#include "engine/query/pipeline/scalar/json/json_forms.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
+#include "engine/query/pipeline/scalar/text/unicode_text.h"
 
 namespace foreshard::sql {
 namespace {

@@ -3,10 +3,10 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/utf8.h"
-#include "engine/query/pipeline/scalar/json_forms.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_forms.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
-#include "engine/query/pipeline/scalar/unicode_text.h"
+#include "engine/query/pipeline/scalar/text/unicode_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>

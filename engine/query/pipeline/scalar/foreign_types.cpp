@@ -3,7 +3,7 @@
 #include "engine/common/wire/little_endian.h"
 #include "engine/query/pipeline/scalar/function_table.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
-#include "engine/query/pipeline/scalar/unicode_text.h"
+#include "engine/query/pipeline/scalar/text/unicode_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 #include "engine/query/pipeline/scalar/evaluator.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/function_table.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/sql_state.h"
 

@@ -1,6 +1,6 @@
 // The parts of which the planner composes age(), to_char() and the functions of intervals.
-#include "engine/common/model/event_time.h"
-#include "engine/common/model/time_zone.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/common/model/job/time_zone.h"
 #include "engine/query/pipeline/scalar/function_table.h"
 #include "engine/query/pipeline/scalar/time_format.h"
 

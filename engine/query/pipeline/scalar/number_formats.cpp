@@ -2,8 +2,8 @@
 // locale C.
 #include "engine/query/pipeline/scalar/function_table.h"
 #include "engine/query/pipeline/scalar/numeric_functions.h"
+#include "engine/query/pipeline/scalar/text/unicode_text.h"
 #include "engine/query/pipeline/scalar/time_fields.h"
-#include "engine/query/pipeline/scalar/unicode_text.h"
 
 #include <algorithm>
 #include <charconv>

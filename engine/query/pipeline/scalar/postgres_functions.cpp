@@ -1,6 +1,6 @@
 #include "engine/query/pipeline/scalar/postgres_functions.h"
 
-#include "engine/common/model/time_zone.h"
+#include "engine/common/model/job/time_zone.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/query/pipeline/scalar/numeric_functions.h"

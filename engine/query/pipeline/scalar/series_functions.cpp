@@ -1,8 +1,8 @@
 #include "engine/query/pipeline/scalar/series_functions.h"
 
-#include "engine/common/model/event_time.h"
-#include "engine/common/model/time_zone.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/common/model/job/time_zone.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/numeric_functions.h"
 #include "engine/query/pipeline/scalar/time_fields.h"
 

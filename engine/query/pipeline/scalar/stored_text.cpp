@@ -5,8 +5,8 @@
 #include "engine/connectors/format/utf8.h"
 #include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
-#include "engine/query/pipeline/scalar/json_forms.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_forms.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/numeric_functions.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 

@@ -1,7 +1,7 @@
 #include "engine/query/pipeline/scalar/time_fields.h"
 
-#include "engine/common/model/event_time.h"
-#include "engine/query/pipeline/scalar/unicode_text.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/query/pipeline/scalar/text/unicode_text.h"
 
 #include <charconv>
 #include <chrono>

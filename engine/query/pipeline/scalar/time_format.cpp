@@ -1,6 +1,6 @@
 #include "engine/query/pipeline/scalar/time_format.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
 
 #include <algorithm>

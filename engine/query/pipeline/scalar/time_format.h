@@ -2,8 +2,8 @@
 // TimeFormat writes and reads times by a pattern of PostgreSQL (YYYY-MM-DD HH24:MI) or of Java
 // (yyyy-MM-dd HH:mm), in English.
 #include "engine/common/base/result.h"
+#include "engine/query/pipeline/scalar/text/unicode_text.h"
 #include "engine/query/pipeline/scalar/time_fields.h"
-#include "engine/query/pipeline/scalar/unicode_text.h"
 
 namespace foreshard::sql {
 

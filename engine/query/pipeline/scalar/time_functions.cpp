@@ -1,5 +1,5 @@
+#include "engine/common/model/job/time_zone.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/common/model/time_zone.h"
 #include "engine/connectors/format/field_forms.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
 #include "engine/query/pipeline/scalar/function_table.h"

@@ -3,7 +3,7 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
 #include "engine/query/pipeline/scalar/numeric.h"
-#include "engine/query/pipeline/scalar/unicode_text.h"
+#include "engine/query/pipeline/scalar/text/unicode_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>

@@ -5,8 +5,8 @@
 #include "engine/connectors/format/short_numbers.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
+#include "engine/query/pipeline/scalar/text/unicode_text.h"
 #include "engine/query/pipeline/scalar/time_fields.h"
-#include "engine/query/pipeline/scalar/unicode_text.h"
 
 #include <algorithm>
 #include <charconv>

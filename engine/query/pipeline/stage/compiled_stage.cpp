@@ -1,8 +1,8 @@
 #include "engine/query/pipeline/stage/compiled_stage.h"
 
 #include "engine/query/pipeline/function_stage.h"
-#include "engine/query/pipeline/operators/fan_out.h"
-#include "engine/query/pipeline/operators/partial_groups.h"
+#include "engine/query/pipeline/operators/aggregation/partial_groups.h"
+#include "engine/query/pipeline/operators/joins/fan_out.h"
 #include "engine/query/pipeline/operators/top_candidates.h"
 #include "engine/query/pipeline/output_mode.h"
 #include "engine/query/pipeline/packed_row.h"

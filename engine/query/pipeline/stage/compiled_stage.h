@@ -1,7 +1,7 @@
 #pragma once
 // CompiledStage applies decoded frames of one stage to the state of a shard: the operator, its
 // timers, the stage's steps, the view and the overflow queue. Pure; threads may share it.
-#include "engine/common/model/frame.h"
+#include "engine/common/model/rows/frame.h"
 #include "engine/query/pipeline/operators/stage_operator.h"
 #include "engine/query/pipeline/stage_frame.h"
 #include "engine/query/pipeline/steps/step_chain.h"

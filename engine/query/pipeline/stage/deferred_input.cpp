@@ -1,6 +1,6 @@
 #include "engine/query/pipeline/stage/deferred_input.h"
 
-#include "engine/query/pipeline/operators/fan_out.h"
+#include "engine/query/pipeline/operators/joins/fan_out.h"
 #include "engine/query/pipeline/stage/stage_tags.h"
 
 namespace foreshard::sql {

@@ -1,7 +1,7 @@
 #pragma once
 // EntryLayout describes the entries of an EntryStore to KeyedState, which then checkpoints, splits
 // and merges them. The layout is the same for every stage of every plan. Threads may share it.
-#include "engine/common/model/stage_snapshot.h"
+#include "engine/common/model/status/stage_snapshot.h"
 #include "engine/query/state/keyed_operator.h"
 
 namespace foreshard {

@@ -1,9 +1,9 @@
 #include "engine/query/pipeline/steps/border_values.h"
 
-#include "engine/connectors/format/connect_json.h"
 #include "engine/connectors/format/field_values.h"
+#include "engine/connectors/format/json/connect_json.h"
 #include "engine/connectors/format/table_fields.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 

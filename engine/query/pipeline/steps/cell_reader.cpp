@@ -3,7 +3,7 @@
 #include "engine/connectors/encoding/logical_values.h"
 #include "engine/connectors/format/short_numbers.h"
 #include "engine/query/pipeline/scalar/array_values.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"

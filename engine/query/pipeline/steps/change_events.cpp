@@ -3,7 +3,7 @@
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/encoding/logical_values.h"
 #include "engine/connectors/format/field_values.h"
-#include "engine/connectors/format/json_scan.h"
+#include "engine/connectors/format/json/json_scan.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/query/pipeline/steps/message_key.h"
 

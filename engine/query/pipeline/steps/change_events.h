@@ -1,7 +1,7 @@
 #pragma once
 // Turns the records of an upsert table into insertions and retractions, and also Debezium's events
 // for plans before version 4, whose frames recovery must rebuild unchanged. Pure.
-#include "engine/connectors/format/dialect.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/query/pipeline/plan.h"
 #include "engine/query/pipeline/steps/table_texts.h"

@@ -1,7 +1,7 @@
 // Evaluates SourceTable::time for the parsers.
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/format/computed_time.h"
-#include "engine/connectors/format/json_scan.h"
+#include "engine/connectors/format/json/json_scan.h"
 #include "engine/connectors/format/table_fields.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/scalar/evaluator.h"

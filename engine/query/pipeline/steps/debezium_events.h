@@ -1,7 +1,7 @@
 #pragma once
 // Turns the records of a Debezium table into rows and their RowChange. The result depends only on
 // the block, because recovery rebuilds frames from the source. Pure.
-#include "engine/connectors/format/dialect.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/query/pipeline/steps/table_texts.h"
 

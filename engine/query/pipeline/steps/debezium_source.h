@@ -1,6 +1,6 @@
 #pragma once
 // DebeziumSource reads the `source` block of an event: its table and its position. Pure.
-#include "engine/connectors/format/json_scan.h"
+#include "engine/connectors/format/json/json_scan.h"
 #include "engine/query/pipeline/change_rows.h"
 
 namespace foreshard::sql {

@@ -1,6 +1,6 @@
 #pragma once
 // DebeziumValues turns the values of one block's events into the texts that a CellReader reads.
-// The encodings are in docs/reference/connectors/changelogs.md. Pure.
+// The encodings are in docs/appendix/connectors/changelogs.md. Pure.
 #include "engine/common/base/byte_arena.h"
 #include "engine/query/pipeline/steps/message_key.h"
 #include "engine/query/pipeline/steps/table_texts.h"

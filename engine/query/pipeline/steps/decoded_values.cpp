@@ -1,6 +1,6 @@
 #include "engine/query/pipeline/steps/decoded_values.h"
 
-#include "engine/common/model/event_time.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/encoding/logical_values.h"
 #include "engine/connectors/format/field_values.h"

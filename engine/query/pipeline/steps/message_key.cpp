@@ -1,6 +1,6 @@
 #include "engine/query/pipeline/steps/message_key.h"
 
-#include "engine/common/model/text_column.h"
+#include "engine/common/model/rows/text_column.h"
 
 namespace foreshard::sql {
 namespace {

@@ -1,6 +1,6 @@
 #pragma once
 // MessageKey finds the primary key of a table in the key of a broker's message. Pure.
-#include "engine/connectors/format/connect_json.h"
+#include "engine/connectors/format/json/connect_json.h"
 #include "engine/query/pipeline/plan.h"
 
 namespace foreshard::sql {

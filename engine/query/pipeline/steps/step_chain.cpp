@@ -2,7 +2,7 @@
 
 #include "engine/common/base/overloaded.h"
 #include "engine/common/base/timed_work.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/steps/selection.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
 

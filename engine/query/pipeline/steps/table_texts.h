@@ -1,7 +1,7 @@
 #pragma once
 // TableTexts holds one table's rows of a block before their values are converted.
-#include "engine/common/model/record.h"
-#include "engine/common/model/sparse_column.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/common/model/rows/sparse_column.h"
 #include "engine/query/pipeline/change_rows.h"
 
 #include <map>

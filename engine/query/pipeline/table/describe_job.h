@@ -1,6 +1,6 @@
 #pragma once
 // Describes a stored job without compiling it: no script or plug-in is loaded. Pure.
-#include "engine/common/model/job_description.h"
+#include "engine/common/model/job/job_description.h"
 
 #include <functional>
 

@@ -1,7 +1,7 @@
 #pragma once
 // The rows of a pipeline's output as cells, for results and sinks. Pure.
 #include "engine/common/base/byte_arena.h"
-#include "engine/common/model/output_layout.h"
+#include "engine/common/model/rows/output_layout.h"
 #include "engine/common/wire/output_codec.h"
 #include "engine/query/pipeline/plan.h"
 #include "engine/query/pipeline/row_batch.h"

@@ -1,7 +1,7 @@
 #include "engine/query/pipeline/table/plan_schema.h"
 
-#include "engine/common/model/job.h"
-#include "engine/common/model/job_rules.h"
+#include "engine/common/model/job/job.h"
+#include "engine/common/model/job/job_rules.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/steps/source_rows.h"
 

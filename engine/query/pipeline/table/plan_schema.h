@@ -1,6 +1,6 @@
 #pragma once
 // The StreamSchema that runs a plan. Pure.
-#include "engine/common/model/record.h"
+#include "engine/common/model/rows/record.h"
 #include "engine/query/pipeline/plan.h"
 
 namespace foreshard::sql {

@@ -1,7 +1,7 @@
 #pragma once
 // Finds the lines of a job's SQL that its stages and function calls come from. A stored plan has no
 // positions, so they are derived from its text. Pure.
-#include "engine/common/model/stage_snapshot.h"
+#include "engine/common/model/status/stage_snapshot.h"
 
 namespace foreshard::sql {
 

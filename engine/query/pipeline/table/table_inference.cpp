@@ -4,7 +4,7 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/table_fields.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/steps/border_values.h"
 

@@ -1,7 +1,7 @@
 #include "engine/query/pipeline/table/table_options.h"
 
 #include "engine/common/model/connectors/table_option_reader.h"
-#include "engine/common/model/job_rules.h"
+#include "engine/common/model/job/job_rules.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/table/sql_words.h"

@@ -2,8 +2,8 @@
 // Translates the options of CREATE TABLE into the URIs of --source and --sink; see
 // docs/reference/sql/tables.md. Results may contain passwords, errors never do. Pure.
 #include "engine/common/base/result.h"
-#include "engine/common/model/record.h"
-#include "engine/connectors/format/dialect.h"
+#include "engine/common/model/rows/record.h"
+#include "engine/connectors/format/csv/dialect.h"
 #include "engine/query/pipeline/plan.h"
 
 namespace foreshard::sql {

@@ -1,8 +1,8 @@
 #include "engine/query/pipeline/table/table_sample.h"
 
-#include "engine/connectors/format/csv_syntax.h"
+#include "engine/connectors/format/csv/csv_syntax.h"
 #include "engine/connectors/format/field_values.h"
-#include "engine/query/pipeline/scalar/json_view.h"
+#include "engine/query/pipeline/scalar/json/json_view.h"
 
 #include <algorithm>
 #include <unordered_map>

@@ -1,7 +1,7 @@
 #pragma once
 // Applies what `cluster settings` has changed in a partition's job, before its engine starts: fills
 // added sinks, and notes from when a new lateness or keep applies. FORMAT.md gives the steps.
-#include "engine/server/partition/worker_service.h"
+#include "engine/server/partition/worker/worker_service.h"
 
 namespace foreshard {
 

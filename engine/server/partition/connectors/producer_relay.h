@@ -1,7 +1,7 @@
 #pragma once
 // Connects engine/cluster/partition/producers to the sockets of a machine, and to a worker.
 #include "engine/cluster/partition/producers/producer_route.h"
-#include "engine/server/partition/worker_service.h"
+#include "engine/server/partition/worker/worker_service.h"
 
 namespace foreshard {
 

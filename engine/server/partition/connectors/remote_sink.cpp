@@ -1,6 +1,6 @@
 #include "engine/server/partition/connectors/remote_sink.h"
 
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/server/host/engine_sink_door.h"
 #include "engine/server/host/partition_hooks.h"
 

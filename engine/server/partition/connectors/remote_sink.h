@@ -1,7 +1,7 @@
 #pragma once
 // Connects the worker of a cluster's only partition to a zmq: sink. The sink knows every worker by
 // the cluster's secret.
-#include "engine/server/partition/worker_service.h"
+#include "engine/server/partition/worker/worker_service.h"
 
 namespace foreshard {
 

@@ -1,7 +1,7 @@
 #pragma once
 // Passes the coordinator's events and facts to the engine of an undivided cluster, which keeps the
 // cluster's history.
-#include "engine/server/partition/worker_service.h"
+#include "engine/server/partition/worker/worker_service.h"
 
 namespace foreshard {
 

@@ -3,7 +3,7 @@
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/partition/coordinator/coordinator.h"
-#include "engine/common/model/machine_silence.h"
+#include "engine/common/model/status/machine_silence.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/connectors/broker/logs/open_logs.h"

@@ -1,6 +1,6 @@
 #pragma once
 // A member of a log in etcd as a test drives it from its own thread.
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/cluster/etcd/etcd_member.h"

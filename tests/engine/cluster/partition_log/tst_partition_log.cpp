@@ -1,7 +1,7 @@
 #include "engine/cluster/partition/log/log_summary.h"
 #include "engine/cluster/partition/log/space_keeper.h"
 #include "engine/common/wire/envelope.h"
-#include "engine/connectors/source/source_file.h"
+#include "engine/connectors/source/files/source_file.h"
 #include "tests/engine/cluster/partition_log/log_rig.h"
 
 #include <QtTest>

@@ -1,6 +1,6 @@
 #pragma once
 // A real nats-server.
-#include "engine/connectors/broker/nats_client.h"
+#include "engine/connectors/broker/nats/nats_client.h"
 #include "tests/support/reserved_port.h"
 
 #include <QProcess>

@@ -1,6 +1,6 @@
 #include "engine/common/base/result.h"
-#include "engine/common/model/operator_spec.h"
-#include "engine/common/model/work_cost.h"
+#include "engine/common/model/job/operator_spec.h"
+#include "engine/common/model/job/work_cost.h"
 
 #include <QtTest>
 

@@ -1,5 +1,5 @@
 // What records cost: classes, the nodes' lists made one, and the table that the edge asks.
-#include "engine/common/model/record_cost.h"
+#include "engine/common/model/rows/record_cost.h"
 
 #include <QtTest>
 

@@ -2,8 +2,7 @@
 // Values for tests, made and compared by the descriptions of engine/common/wire, which fuzzers
 // begin with too. A member that its description has forgotten ends the test.
 #include "engine/common/base/check.h"
-#include "engine/common/wire/describe_message.h"
-#include "engine/common/wire/describe_raft.h"
+#include "engine/common/wire/descriptions.h"
 
 #include <concepts>
 #include <cstddef>
@@ -60,6 +59,10 @@ inline constexpr std::size_t kMembers<SourcePosition> = countMembers<SourcePosit
 template <>
 inline constexpr std::size_t kMembers<SourceSnapshot> = countMembers<SourceSnapshot>()
                                                         + 2 * (countMembers<RejectNote>() - 1);
+// So are those of `segments` and `refusal`.
+template <>
+inline constexpr std::size_t kMembers<CommandReply> =
+    countMembers<CommandReply>() + countMembers<SegmentCounts>() + countMembers<RefusalParts>() - 2;
 
 // Gives every member, at every depth, a value that is not its default; enums get 1, or 0 when 1 is
 // the default. Lists get two items, a variant the alternative with this index.

@@ -1,6 +1,6 @@
 // Format 3 frames: columns to bytes and back.
 #include "engine/common/base/split_mix.h"
-#include "engine/common/model/more_values.h"
+#include "engine/common/model/rows/more_values.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/column_codec.h"
 #include "engine/common/wire/column_frame.h"

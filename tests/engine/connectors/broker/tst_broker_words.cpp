@@ -1,6 +1,6 @@
 #include "engine/connectors/broker/cursor_core.h"
 #include "engine/connectors/broker/feed_options.h"
-#include "engine/connectors/broker/jetstream_queries.h"
+#include "engine/connectors/broker/nats/jetstream_queries.h"
 
 #include <QTest>
 

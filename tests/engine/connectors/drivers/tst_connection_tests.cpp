@@ -1,6 +1,6 @@
 // The connection test of each connector, against files and servers that the test creates.
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/connectors/broker/kafka_client.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/connectors/broker/kafka/kafka_client.h"
 #include "engine/connectors/drivers/driver.h"
 #include "engine/connectors/parquet/parquet_library.h"
 #include "engine/connectors/sink/real/postgres_connection.h"

@@ -183,9 +183,10 @@ private Q_SLOTS:
     void everyOption_isDocumented()
     {
         const std::string tables =
-            documentText(QStringLiteral("docs/reference/sql"), QStringLiteral("tables.md"));
+            documentText(QStringLiteral("docs/appendix/lists"), QStringLiteral("connector-*.md"));
         const std::string pages =
             documentText(QStringLiteral("docs/reference/connectors"), QStringLiteral("*.md"))
+            + documentText(QStringLiteral("docs/appendix/connectors"), QStringLiteral("*.md"))
             + documentText(QStringLiteral("app/cli"), QStringLiteral("manual.txt"));
         for (const ConnectorUse& use : connectorUses()) {
             const auto isInSqlReference = [&](std::string_view name) {

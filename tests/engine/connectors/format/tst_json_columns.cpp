@@ -1,6 +1,6 @@
 #include "engine/common/base/split_mix.h"
-#include "engine/connectors/format/json_columns.h"
-#include "engine/connectors/format/json_scan.h"
+#include "engine/connectors/format/json/json_columns.h"
+#include "engine/connectors/format/json/json_scan.h"
 
 #include <QtTest>
 

@@ -1,5 +1,5 @@
 #include "engine/common/base/split_mix.h"
-#include "engine/connectors/format/json_scan.h"
+#include "engine/connectors/format/json/json_scan.h"
 
 #include <QtTest>
 

@@ -1,5 +1,5 @@
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/model/output.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/model/rows/output.h"
 #include "engine/connectors/sink/row_text.h"
 #include "engine/connectors/sink/sink_file.h"
 #include "engine/connectors/sink/sink_verify.h"

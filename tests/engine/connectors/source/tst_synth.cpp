@@ -1,6 +1,6 @@
 // The synthetic stream: the same bytes for the same seed, whoever asks and from wherever.
 #include "engine/connectors/format/record_parser.h"
-#include "engine/common/model/work_cost.h"
+#include "engine/common/model/job/work_cost.h"
 #include "engine/connectors/source/synth.h"
 #include "tests/engine/connectors/source/made_bytes.h"
 

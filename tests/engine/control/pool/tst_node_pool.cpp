@@ -310,7 +310,7 @@ private Q_SLOTS:
         PoolRig rig;
         rig.want(15);
         QCOMPARE(rig.machines.requests, (Counts{10}));
-        QVERIFY(rig.hasProblem("ctl rescale"));
+        QVERIFY(rig.hasProblem("ctl reshard"));
     }
 
     void threads_enterServiceAfterTheDelay()

@@ -1,7 +1,7 @@
 // Records to frames: which shard, which frame, which number, and what of it is counted.
 #include "engine/common/base/split_mix.h"
 #include "engine/dataflow/edge/batch_core.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/common/wire/record_codec.h"
 
 #include <QtTest>

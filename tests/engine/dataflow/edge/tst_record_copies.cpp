@@ -3,7 +3,7 @@
 // For O_DIRECT, a disk thread makes the one copy that the kernel otherwise makes into its cache.
 #include "engine/storage/box/box_store.h"
 #include "engine/dataflow/edge/batch_core.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/env/zmq/zmq_network.h"

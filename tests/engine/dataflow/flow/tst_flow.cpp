@@ -1,5 +1,5 @@
 // Lag, backpressure and the tail of recent records.
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/output_codec.h"
 #include "engine/common/wire/record_codec.h"

@@ -1,6 +1,6 @@
 // Records to shards: by slot, or by the class of work they look like.
 #include "engine/common/base/bytes.h"
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/dataflow/sharding/sharder.h"
 
 #include <QtTest>

@@ -1,5 +1,5 @@
 #include "app/bench/arrival_series.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/forecast/predict/training/trace_replay.h"
 
 #include <QTemporaryDir>

@@ -1,5 +1,5 @@
 #include "engine/job/archive/archive.h"
-#include "engine/job/archive/locate.h"
+#include "engine/job/archive/tracing/locate.h"
 #include "engine/job/archive/results.h"
 #include "engine/job/archive/verify.h"
 #include "engine/common/base/result.h"

@@ -1,6 +1,6 @@
 // Scripts and plug-ins as operators: what they see, what they may not do, and what is said then.
-#include "engine/common/env/real/posix_disk.h"
-#include "engine/common/model/more_values.h"
+#include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/model/rows/more_values.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/query/state/keyed_state.h"
 #include "engine/query/operator/operator_set.h"

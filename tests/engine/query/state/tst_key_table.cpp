@@ -1,5 +1,5 @@
 // The table of a shard's keys against std::map.
-#include "engine/common/model/key_hash.h"
+#include "engine/common/model/rows/key_hash.h"
 #include "engine/query/state/key_table.h"
 
 #include <QtTest>

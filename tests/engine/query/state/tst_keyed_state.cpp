@@ -1,6 +1,6 @@
 #include "engine/common/base/result.h"
-#include "engine/common/model/key_hash.h"
-#include "engine/common/model/more_values.h"
+#include "engine/common/model/rows/key_hash.h"
+#include "engine/common/model/rows/more_values.h"
 #include "engine/query/state/keyed_state.h"
 #include "engine/common/wire/little_endian.h"
 #include "tests/support/keyed_rows.h"

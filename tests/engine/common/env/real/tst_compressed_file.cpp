@@ -2,9 +2,9 @@
 // happens to a file meanwhile is undone.
 #include "engine/common/base/crc32c.h"
 #include "engine/common/base/split_mix.h"
-#include "engine/common/env/real/compressed_file.h"
-#include "engine/common/env/real/file_shrinker.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/compressed_file.h"
+#include "engine/common/env/real/files/file_shrinker.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/common/env/real/strand_thread.h"
 

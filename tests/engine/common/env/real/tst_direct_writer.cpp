@@ -1,4 +1,4 @@
-#include "engine/common/env/real/direct_writer.h"
+#include "engine/common/env/real/files/direct_writer.h"
 #include "engine/common/env/real/posix_io.h"
 
 #include <QTemporaryDir>

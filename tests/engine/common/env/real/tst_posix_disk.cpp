@@ -1,5 +1,5 @@
-#include "engine/common/env/real/lock_probe.h"
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/lock_probe.h"
+#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "tests/support/small_mount.h"
 

@@ -1,4 +1,4 @@
-#include "engine/common/env/real/posix_file_watch.h"
+#include "engine/common/env/real/files/posix_file_watch.h"
 
 #include <QtTest>
 

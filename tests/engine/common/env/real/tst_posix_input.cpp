@@ -1,4 +1,4 @@
-#include "engine/common/env/real/posix_disk.h"
+#include "engine/common/env/real/files/posix_disk.h"
 
 #include <QTemporaryDir>
 #include <QtTest>

@@ -1,6 +1,6 @@
 // Which keys a CurveGuard admits, and which it reports.
 #include "engine/common/base/hex.h"
-#include "engine/common/env/real/private_file.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/env/zmq/curve_guard.h"
 
 #include <QTemporaryDir>

@@ -1,0 +1,343 @@
+#include "app/cli/cluster/cluster_change.h"
+
+#include "app/cli/commands.h"
+#include "app/cli/run/run_settings.h"
+#include "app/cli/run/source_verdict.h"
+#include "engine/common/base/error_reason.h"
+#include "engine/common/model/job/job.h"
+#include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/drivers/sources.h"
+#include "engine/connectors/format/source_kinds.h"
+#include "engine/dataflow/shuffle/partition_plan.h"
+#include "engine/job/change/job_record.h"
+#include "engine/job/directory/sink_name.h"
+#include "engine/job/directory/stream_words.h"
+#include "engine/job/edit/sink_edit.h"
+#include "engine/query/pipeline/plan_codec.h"
+#include "engine/query/pipeline/plan_layout.h"
+#include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/generation/generation_note.h"
+#include "engine/server/generation/left_slots.h"
+#include "engine/server/machine/cluster_client.h"
+#include "engine/server/partition/partition_options.h"
+#include "engine/server/partition/settings_change.h"
+
+namespace foreshard {
+namespace {
+
+Status checkHasGenerations(const InitFlags& flags, const Roster& roster)
+{
+    if (roster.replica.empty())
+        return Error{Errc::kUnsupported,
+                     "--partitions, --reprocess and changes of the query need a broker"}
+            .withAdvice("take a backup, and restore it with `foreshard restore` and --replica");
+    if (!rulesOf(roster).dividesJob && flags.roster.partitions == 0)
+        return Error{Errc::kInvalid, "a new generation has partitions, which every node may run"}
+            .withAdvice("add --partitions, which may be 1");
+    if (roster.dataFormat < kFirstFormatWithGenerations)
+        return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
+            .withAdvice("upgrade every machine first");
+    return {};
+}
+
+// The stored plan has the shuffles of the old generation. Only reprocessing compiles the job again.
+Result<Bytes> nextSettings(const InitFlags& flags, const Roster& roster, bool reprocesses)
+{
+    if (!flags.hasSettings()) {
+        FS_TRY(const RunWords words, runWordsOf(roster.settings));
+        FS_TRY(const std::string plan, sql::withoutShuffles(words.storedPlan));
+        Bytes settings = withoutStoredPlan(roster.settings);
+        if (!reprocesses && !plan.empty()) addStoredPlan(settings, plan);
+        return settings;
+    }
+    FS_TRY(const Bytes settings, readJobSettings(flags));
+    return settings + kCurrentRulesLine;
+}
+
+Status planGeneration(const InitFlags& flags, bool reprocesses, NextGeneration& next)
+{
+    Roster& roster = next.roster = next.cluster.here.roster;
+    roster.generation = SystemRandom().next() | 1U;
+    roster.runSchema.clear();
+    if (flags.roster.partitions != 0) roster.partitions = flags.roster.partitions;
+    // A new job has new stream ids, so that the sinks refuse the old one.
+    roster.runStream = partitionStream(reprocesses ? roster.generation : sinkClusterOf(roster), 0);
+    FS_TRY(roster.settings, nextSettings(flags, roster, reprocesses));
+    FS_TRY(const EngineHostOptions job, checkSettings(flags, roster));
+    FS_TRY(const JobDescription description, describeJob(job.edge.schema));
+    if (!description.storedPlan.empty()) addStoredPlan(roster.settings, description.storedPlan);
+    if (roster.settings.size() > BlobWritten::kValueBytesMax)
+        return Error{Errc::kInvalid, "the job and its plan exceed 64 KiB: shorten the job"};
+    FS_TRY(next.words, runWordsOf(roster.settings));
+    FS_TRY(const auto notes, scalingNotes(job.edge, roster.partitions));
+    for (const std::string& note : notes)
+        say(note);
+    return {};
+}
+
+Status checkFewRejects(const SourceSnapshot& source)
+{
+    if (RejectLimit().check(source, true).ok()) return {};
+    return Error{Errc::kInvalid,
+                 "the new job rejects " + std::to_string(source.recordsRejected)
+                     + " rows, the first because: " + rejectReasonText(source.firstReject.reason)}
+        .withAdvice("correct the job");
+}
+
+// A database that refuses a changed table would stop a healthy job. One that is down may return.
+Status checkChangedDatabases(const RunWords& before, const RunWords& now)
+{
+    FS_TRY(const std::vector<std::string> wanted, sourceUrisOf(now));
+    const Result<std::vector<std::string>> running = sourceUrisOf(before);
+    for (const std::string& uri : wanted) {
+        const Result<SourceUri> parsed = parseSourceUri(uri);
+        if (!parsed.ok() || parsed->kind != SourceKind::kServer || isBrokerUri(uri)) continue;
+        if (!running.ok() || std::ranges::count(*running, uri) > 0) continue;
+        const Result<SourceSample> tried = testSource(uri);
+        if (!tried.ok() && tried.error().code == Errc::kInvalid
+            && tried.error().reason != ErrorReason::kNoCredentials)
+            return tried.error();
+    }
+    return {};
+}
+
+Result<SinkSettings> jobOfSettings(const Result<Bytes>& settings, const Roster& roster)
+{
+    if (!settings.ok()) return settings.error();
+    FS_TRY(RunWords words, runWordsOf(*settings));
+    if (const Result<RunWords> running = runWordsOf(roster.settings);
+        running.ok() && words.storedPlan.empty())
+        words.editedPlan = running->storedPlan;
+    FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, roster));
+    return sinkSettingsOf(job);
+}
+
+bool readsSameInputs(const JobEdit& edit)
+{
+    for (std::size_t i = 0; i < edit.tables.size(); ++i) {
+        if (!edit.tables[i]) continue;
+        const std::string& stored = sourceText(edit.storedSchema, *edit.tables[i]);
+        const std::string& wanted = sourceText(edit.schema, i);
+        if (stored != wanted && !isSameInput(stored, wanted)) return false;
+    }
+    return true;
+}
+
+bool hasStoredRows(const std::vector<SinkUri>& stored, const Roster& before, const ChangePlan& plan,
+                   const SinkUri& sink)
+{
+    // In a new generation, the files and subjects of an undivided job get other names.
+    Roster after = before;
+    if (plan.edit) after.partitions = partitionCountOf(before);
+    const std::string output =
+        plan.edit ? storedOutputOf(*plan.edit, sink).value_or(sink.output) : sink.output;
+    return std::ranges::any_of(stored, [&](const SinkUri& one) {
+        return one.output == output
+               && isSameSink(sinkOfPartition(one, before, 0).uri,
+                             sinkOfPartition(sink, after, 0).uri);
+    });
+}
+
+// kStale: the cluster has switched while this machine was down.
+Status checkGenerationIsCurrent(const MachineFolder& folder, const Roster& roster, Nanos patience)
+{
+    if (roster.replica.empty() || roster.dataFormat < kFirstFormatWithGenerations) return {};
+    // Abandoning no generation changes nothing.
+    GenerationAsked nothing;
+    nothing.change.step = GenerationStep::kAbandoned;
+    FS_TRY(const Roster newest, askLeader(folder.keys(), roster, nothing, patience));
+    if (newest.generation == roster.generation) return {};
+    return Error{Errc::kStale, "this machine has missed a change of the partitions or the query"}
+        .withAdvice("start `foreshard serve` on it, and repeat the command");
+}
+
+Status checkControlSettings(const RunWords& before, const RunWords& now)
+{
+    // Earlier releases had `promise` as their default.
+    const auto policyOf = [](const RunWords& words) {
+        return words.policy == "promise" ? std::string() : words.policy;
+    };
+    if ((now.shards == 0 || now.shards == before.shards) && now.routing == before.routing
+        && policyOf(now) == policyOf(before) && now.balance == before.balance)
+        return {};
+    return Error{Errc::kInvalid,
+                 "shards, routing, policy and balance are stored in the control log: leave "
+                 "them unchanged, and use `ctl reshard`, `ctl policy` or `ctl balance`"};
+}
+
+Status examineFirstJob(const InitFlags& flags, NextGeneration& next, ChangePlan& plan)
+{
+    FS_TRY_STATUS(readJobSettings(flags));
+    FS_TRY_STATUS(planGeneration(flags, false, next));
+    FS_TRY(plan.notes, checkFirstJob(next));
+    FS_TRY(const SinkSettings job, jobOfSettings(next.roster.settings, next.roster));
+    return tryFirstRows(job.schema);
+}
+
+Status examineEditing(const InitFlags& flags, NextGeneration& next, ChangePlan& plan)
+{
+    FS_TRY_STATUS(planGeneration(flags, false, next));
+    addStoredPlan(next.roster.settings, plan.edit->schema.operators.front().code);
+    FS_TRY(next.words, runWordsOf(next.roster.settings));
+    FS_TRY_STATUS(checkControlSettings(next.cluster.words, next.words));
+    return checkEditing(next, plan);
+}
+
+Status examineSavepoint(const EndedGeneration& ended, NextGeneration& next, ChangePlan& plan)
+{
+    Roster& roster = next.roster = ended.roster;
+    roster.generation = SystemRandom().next() | 1U;
+    roster.runSchema.clear();
+    roster.runStream = partitionStream(roster.generation, 0);
+    FS_TRY(next.words, runWordsOf(roster.settings));
+    return checkSavepointReturn(next, ended, plan);
+}
+
+}  // namespace
+
+ChangeFacts ClusterChange::gatherFacts() const
+{
+    ChangeFacts facts{.hasJob = !roster_.awaitsJob,
+                      .partitions = partitionCountOf(roster_),
+                      .isFailing = options_.task && options_.task->replacesFailingJob,
+                      .hasSavepoint = options_.savepoint.has_value()};
+    const Result<SinkSettings> stored = jobOfSettings(roster_.settings, roster_);
+    const Result<SinkSettings> wanted =
+        flags_.hasSettings() ? jobOfSettings(nextSettings(flags_, roster_, true), roster_) : stored;
+    if (!wanted.ok()) return facts;
+    facts.wanted = wanted->schema;
+    facts.sinks = wanted->sinks;
+    std::vector<SinkUri> bound;
+    if (facts.hasJob && stored.ok()) {
+        facts.stored = stored->schema;
+        facts.isSameQuery = isSameStream(stored->schema, wanted->schema);
+        bound = stored->sinks;
+    }
+    facts.omittedSinks = compareSinkNames(namesOfSinks(bound), facts.sinks).omitted;
+    facts.isBound = std::bind_front(hasStoredRows, std::move(bound), std::cref(roster_));
+    return facts;
+}
+
+bool ClusterChange::wasInterrupted() const
+{
+    const std::optional<GenerationNote> note = GenerationNote::read(flags_.folder);
+    if (!note || note->generation != roster_.generation || !flags_.hasSettings()) return false;
+    const ChangeFacts facts = gatherFacts();
+    if (!facts.isSameQuery || !facts.stored) return false;
+    const Result<JobDescription> job = describeJob(*facts.stored);
+    const Result<sql::Plan> stored = job.ok() ? sql::decodePlan(job->storedPlan) : job.error();
+    return stored.ok() && sql::hasPinnedSlots(*stored);
+}
+
+Result<ChangePlan> ClusterChange::plan(const ChangeRequest& request)
+{
+    ChangeFacts facts = gatherFacts();
+    facts.examine = std::bind_front(&ClusterChange::examine, this);
+    return planChange(request, facts);
+}
+
+Result<NextGeneration> ClusterChange::beginGeneration() const
+{
+    FS_TRY_STATUS(checkHasGenerations(flags_, roster_));
+    NextGeneration next;
+    next.cluster.folder = flags_.folder;
+    next.cluster.here = options_.here;
+    // So that sinkClusterOf() leads to the stream of an undivided job too.
+    next.cluster.here.roster.runStream = outputStreamOf(roster_, 0);
+    FS_TRY(next.cluster.words, runWordsOf(roster_.settings));
+    next.cluster.patience = options_.patience;
+    next.cluster.ask = std::bind_front(askLeaderThrough, flags_.folder);
+    next.cluster.say = [](const std::string& text) { say(text); };
+    if (options_.task) next.cluster.say = options_.task->say;
+    next.task = options_.task;
+    next.earlierStreams = options_.earlierStreams;
+    next.acceptsPartial = options_.acceptsPartial;
+    next.checkRejects = checkFewRejects;
+    return next;
+}
+
+Status ClusterChange::examine(ChangePlan& plan)
+{
+    if (plan.method == JobMethod::kNothing) return {};
+    if (plan.method == JobMethod::kSettings) return examineSettings(plan);
+    if (plan.edit && !readsSameInputs(*plan.edit))
+        return Error{Errc::kInvalid, "a table has another source", ErrorReason::kDifferentJob};
+    FS_TRY(NextGeneration next, beginGeneration());
+    FS_TRY_STATUS(examineGeneration(next, plan));
+    if (plan.method != JobMethod::kStart)
+        FS_TRY_STATUS(checkChangedDatabases(next.cluster.words, next.words));
+    if (plan.edit || plan.discards) noteLeftSlots(next, plan);
+    if (!rulesOf(roster_).dividesJob)
+        plan.notes.emplace_back(
+            "the job becomes partitioned: every node receives its settings, and files and NATS "
+            "subjects get a name per partition");
+    generations_[plan.method] = std::move(next);
+    return {};
+}
+
+Status ClusterChange::examineGeneration(NextGeneration& next, ChangePlan& plan) const
+{
+    if (plan.edit) return examineEditing(flags_, next, plan);
+    if (plan.method == JobMethod::kStart) return examineFirstJob(flags_, next, plan);
+    if (plan.method == JobMethod::kSavepoint)
+        return examineSavepoint(options_.savepoint.value(), next, plan);
+    FS_TRY_STATUS(planGeneration(flags_, plan.method == JobMethod::kReprocess, next));
+    if (plan.method == JobMethod::kRepartition) {
+        if (next.roster.partitions == roster_.partitions) plan.method = JobMethod::kNothing;
+        return {};
+    }
+    FS_TRY_STATUS(checkReprocessing(next, plan));
+    return options_.examineHistory ? options_.examineHistory(next, plan) : Status{};
+}
+
+Status ClusterChange::examineSettings(ChangePlan& plan)
+{
+    FS_TRY(const RunWords before, runWordsOf(roster_.settings));
+    Membership next = options_.here;
+    FS_TRY(next.roster.settings, readJobSettings(flags_));
+    if (before.currentRules) next.roster.settings += kCurrentRulesLine;
+    FS_TRY(const RunWords now, runWordsOf(next.roster.settings).during(flags_.configFile()));
+    FS_TRY_STATUS(checkControlSettings(before, now));
+    FS_TRY_STATUS(checkChangedDatabases(before, now));
+    FS_TRY(const EngineHostOptions job, checkSettings(flags_, next.roster));
+    FS_TRY(plan.notes, checkSettingsChange(flags_.folder, next, before, job));
+    settings_ = std::move(next.roster.settings);
+    if (!before.storedPlan.empty()) addStoredPlan(settings_, before.storedPlan);
+    if (settings_ == roster_.settings) plan.method = JobMethod::kNothing;
+    return {};
+}
+
+// Also sends unchanged settings, because the leader may have newer ones than this machine.
+Status ClusterChange::replaceSettings(const ChangePlan& plan) const
+{
+    FS_TRY_STATUS(checkGenerationIsCurrent(flags_.folder, roster_, options_.patience));
+    if (settings_.empty()) return {};
+    FS_TRY(const RunWords before, runWordsOf(roster_.settings));
+    if (!plan.describe().empty()) FS_TRY_STATUS(recordJobBeforeChange(roster_, before));
+    FS_TRY_STATUS(
+        askLeader(flags_.folder.keys(), roster_, SettingsAsked{settings_}, options_.patience));
+    return {};
+}
+
+Status ClusterChange::execute(const ChangePlan& plan)
+{
+    switch (plan.method) {
+        case JobMethod::kStart:
+            return switchToFirstJob(generations_.at(plan.method));
+        case JobMethod::kEdit:
+        case JobMethod::kContinue:
+            return editJob(generations_.at(plan.method), plan);
+        case JobMethod::kReprocess:
+            return reprocess(generations_.at(plan.method));
+        case JobMethod::kSavepoint:
+            return reprocessFromSavepoint(generations_.at(plan.method), options_.savepoint.value());
+        case JobMethod::kRepartition:
+            return repartition(generations_.at(plan.method));
+        case JobMethod::kNothing:
+        case JobMethod::kSettings:
+            break;
+    }
+    return replaceSettings(plan);
+}
+
+}  // namespace foreshard

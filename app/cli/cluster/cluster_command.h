@@ -1,0 +1,100 @@
+#pragma once
+// The steps of `foreshard cluster init`, which `start` and `restore` take too.
+#include "engine/server/generation/generation_switch.h"
+#include "engine/server/host/engine_host.h"
+#include "engine/server/machine/machine_folder.h"
+
+#include <functional>
+#include <string>
+
+namespace CLI {  // NOLINT(readability-identifier-naming)
+class App;
+}
+
+namespace foreshard {
+
+inline constexpr char kAcceptRepeatsHelp[] =
+    "continue sinks that are ahead of the backup, although their newer rows may repeat";
+inline constexpr char kRestoreResinkHelp[] =
+    "replace the rows of changing tables that are ahead with those of the backup";
+inline constexpr char kRestoreDryRunHelp[] = "print what the restore means for each sink";
+
+struct InitFlags {
+    MachineFolder folder;
+    Machine machine;
+    std::string roles;
+    Roster roster;  // where things are
+    std::string ack = "replicated";
+    std::string sql;
+    Bytes settings;                   // if set, replaces --sql and --config
+    std::string from;                 // a backup, a run or a machine
+    std::shared_ptr<SavedJob> saved;  // set by planCluster() if the cluster continues a job
+    bool ignoreRefusals = false;
+    bool acceptsRepeats = false;
+    bool resinks = false;
+    std::function<std::string()> configFile;
+
+    bool hasSettings() const { return !settings.empty() || !sql.empty() || !configFile().empty(); }
+};
+
+// Of `cluster settings`.
+struct GenerationFlags {
+    bool reprocess = false;
+    bool acceptPartial = false;
+    bool dryRun = false;
+    bool fromNow = false;
+};
+
+struct FoundedCluster {
+    Machine first;
+    std::string token;
+};
+
+// The job of --config and --sql, for Roster::settings.
+Result<Bytes> readJobSettings(const InitFlags& flags);
+// Checks the job in `flags.roster.settings`, and completes that roster. Creates nothing.
+Result<EngineHostOptions> planCluster(InitFlags& flags);
+// Tries the servers, and creates the first machine. REQUIRES: planCluster() returned `engine`.
+Result<FoundedCluster> foundCluster(InitFlags& flags, const EngineHostOptions& engine);
+
+// Creates the first machine, and prints a join token; a dry run prints the plan of a restore.
+Status initCluster(InitFlags& flags, bool isDryRun);
+// --address, --roles, --name, --host and --zone.
+void addMachineOptions(CLI::App& command, InitFlags& flags, const std::string& usualRoles);
+
+// Whether --from names the data directory of a machine, whose cluster is then taken for lost.
+bool recoversCluster(const InitFlags& flags);
+// In place of planCluster(): the new cluster takes over the lost one's streams and checkpoints.
+Result<EngineHostOptions> planRecovery(InitFlags& flags);
+
+// The backup of --from, or the run that a partitioned cluster takes over; null if there is neither.
+Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags);
+// Copies InitFlags::saved into the folder of the first machine, for a cluster without --partitions.
+Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions& engine,
+                                const Machine& first, const LogSink& log);
+// Seeds the broker with InitFlags::saved, and creates the first machine.
+Result<Roster> continueSavedJob(const InitFlags& flags, const EngineHostOptions& engine,
+                                Machine first);
+// Prints what a restore would mean for each sink. REQUIRES: flags.saved.
+Status previewRestore(const InitFlags& flags, const EngineHostOptions& engine);
+
+// The engine's options for the roster's settings. Warns of those that have no effect.
+Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster);
+Status changeClusterSettings(const InitFlags& flags, const GenerationFlags& asked,
+                             const Membership& here, Nanos patience);
+// kInvalid: the first rows of a file do not fit the job.
+Status tryFirstRows(const StreamSchema& schema);
+// Sends a command through the running machine. A refusal is an error.
+Result<CommandReply> askLeaderThrough(const MachineFolder& folder, const Command& command);
+
+// How to restore the backup's catalog; empty if it has none.
+std::string catalogAdvice(const DataDirectory& backup);
+
+// `backup` and `resume`.
+void addClusterBackupCommands(CLI::App& cluster, int& exitCode);
+void addJobTaskCommand(CLI::App& cluster, int& exitCode);
+// `up` and `down`.
+void addLocalClusterCommands(CLI::App& cluster, const std::function<std::string()>& configFile,
+                             int& exitCode);
+
+}  // namespace foreshard

@@ -1,0 +1,264 @@
+#include "app/cli/ctl/ctl_job_command.h"
+
+#include "app/cli/command_tree.h"
+#include "app/cli/commands.h"
+#include "app/cli/ctl/ctl_flags.h"
+#include "app/settings/add_option.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/common/model/scaling/job_reports.h"
+#include "engine/server/host/pipeline_options.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <thread>
+
+namespace foreshard {
+namespace {
+
+constexpr Nanos kAskForTaskEvery = 200ms;
+constexpr Nanos kClusterReturnsWithin = 120s;
+
+struct CtlJobFlags {
+    ManageJobCommand command;
+    std::string file;
+    bool skipsSavepoint = false;
+    bool fromNow = false;
+};
+
+std::string jobDocument(const nlohmann::ordered_json& json)
+{
+    return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
+}
+
+Result<JobSnapshot> askJobStatus(const CtlConnection& ctl, bool acceptsCatalogJob = false)
+{
+    FS_TRY(const Message answer, ctl.ask({.body = StatusCommand{}}));
+    const auto* const status = std::get_if<ClusterSnapshot>(&answer);
+    if (status != nullptr && !status->jobName.empty()) {
+        if (acceptsCatalogJob) return status->job;
+        return Error{Errc::kUnsupported, "job: statements change a job of the catalog"}.withAdvice(
+            "use CREATE OR REPLACE or DROP, or omit --job for the deployed job; SHOW VERSIONS has "
+            "the statements for a rollback");
+    }
+    if (status != nullptr && status->job.phase != JobPhase::kUnmanaged) return status->job;
+    return Error{Errc::kUnsupported, "job: this is one process, or a cluster that is not upgraded"}
+        .withAdvice("use `foreshard run` or `foreshard cluster settings`");
+}
+
+// The cluster has answered before. The leader recognizes a repeated task by its number, so a
+// command whose reply was lost is sent again.
+Result<Message> askUntilAnswered(const CtlConnection& ctl, const Command& command)
+{
+    const auto deadline = std::chrono::steady_clock::now() + kClusterReturnsWithin;
+    for (bool hasSaid = false;; std::this_thread::sleep_for(kAskForTaskEvery)) {
+        Result<Message> answer = ctl.ask(command);
+        if (answer.ok() || answer.error().code != Errc::kUnavailable
+            || std::chrono::steady_clock::now() > deadline)
+            return answer;
+        if (!std::exchange(hasSaid, true)) say("the leader does not respond: asking again");
+    }
+}
+
+Result<CommandReply> askAboutJob(const CtlConnection& ctl, CommandBody body, bool isDryRun)
+{
+    FS_TRY(const Message answer, askUntilAnswered(ctl, {1, isDryRun, 0, "ctl", std::move(body)}));
+    const auto& reply = std::get<CommandReply>(answer);
+    if (!reply.ok) return reply.error();
+    return reply;
+}
+
+Result<std::string> listJobVersions(const CtlConnection& ctl)
+{
+    FS_TRY_STATUS(askJobStatus(ctl, true));
+    FS_TRY(const CommandReply reply, askAboutJob(ctl, JobVersionsCommand{}, false));
+    FS_TRY(const JobVersions versions, decodeFields<JobVersions>(reply.job));
+    std::string text = versions.empty() && ctl.job.empty() ? "the cluster has no job yet\n" : "";
+    auto all = nlohmann::ordered_json::array();
+    for (const JobVersion& one : versions) {
+        const std::string time = isoMoment(one.createdMs);
+        text += std::to_string(one.number) + "  " + time + "  " + one.summary + ", by " + one.actor
+                + '\n';
+        all.push_back({{"version", one.number},
+                       {"time", time},
+                       {"actor", one.actor},
+                       {"change", one.summary},
+                       {"partitions", one.partitions},
+                       {"sql", one.sql}});
+    }
+    return ctl.json ? jobDocument({{"versions", all}}) : text;
+}
+
+// Each question costs the leader a status, so a long task is asked about less often.
+void restDuringTask(std::chrono::steady_clock::time_point began)
+{
+    std::this_thread::sleep_for(
+        std::clamp<Nanos>((std::chrono::steady_clock::now() - began) / 10, kAskForTaskEvery, 2s));
+}
+
+Result<JobChangePlan> askForPlan(const CtlConnection& ctl, const ManageJobCommand& command)
+{
+    for (const auto began = std::chrono::steady_clock::now();; restDuringTask(began)) {
+        FS_TRY(const CommandReply reply, askAboutJob(ctl, command, true));
+        FS_TRY(const JobReport report, decodeFields<JobReport>(reply.job));
+        if (report.state == JobTaskState::kFailed) return report.error();
+        if (report.state == JobTaskState::kDone) return report.plan;
+    }
+}
+
+std::string jobPlanLine(const JobChangePlan& plan)
+{
+    std::string notes;
+    for (const std::string& note : plan.notes)
+        notes.append(notes.empty() ? ": " : "; ").append(note);
+    return nameOf(plan.method) + notes;
+}
+
+// Empty if the flags permit the plan.
+std::string missingConfirmation(const JobChangePlan& plan, const CtlJobFlags& flags)
+{
+    if (plan.isPartial && !flags.command.acceptPartial) return "confirm that with --accept-partial";
+    if (!plan.discards || flags.command.reprocess) return {};
+    if (flags.fromNow)
+        return "keep --from-now and add --reprocess, which recomputes only the outputs that cannot "
+               "continue";
+    return "confirm that with --reprocess; --from-now applies a changed filter only to new input";
+}
+
+// The coordinator is replaced at a switch, so the cluster may be silent for a while.
+Result<std::string> awaitJobTask(const CtlConnection& ctl, std::uint64_t id)
+{
+    const auto began = std::chrono::steady_clock::now();
+    auto heardAt = began;
+    for (std::string said;; restDuringTask(began)) {
+        const Result<JobSnapshot> job = askJobStatus(ctl);
+        const auto now = std::chrono::steady_clock::now();
+        if (!job.ok() && now - heardAt > kClusterReturnsWithin) return job.error();
+        if (!job.ok()) continue;
+        heardAt = now;
+        const JobTask& task = job->task;
+        if (task.id != id)
+            return Error{Errc::kStale, "another task has followed this one: see `ctl events`"};
+        if (task.state == JobTaskState::kDone) return task.text;
+        if (task.state == JobTaskState::kFailed) return Error{Errc::kIo, task.text};
+        if (std::exchange(said, task.text) != task.text) say(said);
+    }
+}
+
+Result<std::string> manageJob(const CtlConnection& ctl, const CtlJobFlags& flags)
+{
+    ManageJobCommand command = flags.command;
+    if (command.action == JobAction::kDeploy) {
+        RunWords words;
+        words.sqlFile = flags.file;
+        FS_TRY(command.sql, sqlTextOf(words));
+    }
+    FS_TRY(const JobSnapshot job, askJobStatus(ctl));
+    command.fromVersion = job.version;
+    if (flags.skipsSavepoint) command.method = static_cast<std::uint32_t>(JobMethod::kReprocess);
+    if (flags.fromNow) command.method = static_cast<std::uint32_t>(JobMethod::kContinue);
+    command.task = (SystemRandom().next() >> 1U) + 1;
+    if (createsVersion(command.action)) {
+        FS_TRY(const JobChangePlan plan, askForPlan(ctl, command));
+        if (flags.fromNow && plan.method >= JobMethod::kEdit && plan.method != JobMethod::kContinue)
+            return Error{Errc::kUnsupported, "a machine does not know --from-now: upgrade it"};
+        if (ctl.dryRun && ctl.json)
+            return jobDocument({{"method", nameOf(plan.method)},
+                                {"discards", plan.discards},
+                                {"partial", plan.isPartial},
+                                {"notes", plan.notes}});
+        const std::string missing = missingConfirmation(plan, flags);
+        if (ctl.dryRun && !missing.empty()) say("to apply this plan, " + missing);
+        if (ctl.dryRun) return jobPlanLine(plan) + '\n';
+        if (!missing.empty())
+            return Error{Errc::kInvalid, "the job was not changed: " + jobPlanLine(plan)}
+                .withAdvice(missing);
+        if (plan.method != JobMethod::kNothing) say(jobPlanLine(plan));
+        if (plan.method == JobMethod::kNothing && command.reprocess)
+            say("only `foreshard cluster settings --reprocess` reprocesses an unchanged job");
+        command = withPlan(command, plan);
+        // Only the catch-up shows whether a file sink can get all earlier outputs.
+        command.acceptPartial = flags.command.acceptPartial;
+    }
+    FS_TRY(const CommandReply reply, askAboutJob(ctl, command, ctl.dryRun));
+    std::string text = ctl.dryRun ? "dry run: the command would be accepted" : reply.message;
+    if (!ctl.dryRun && command.action != JobAction::kCancel) {
+        FS_TRY(text, awaitJobTask(ctl, command.task));
+    }
+    return ctl.json ? jobDocument({{"ok", true}, {"message", text}}) : text + '\n';
+}
+
+int printOutcome(const Result<std::string>& text)
+{
+    return text.ok() ? printOut(*text) : reportError(text.error());
+}
+
+void addConfirmations(CLI::App& change, CtlJobFlags& flags)
+{
+    change.add_flag("--from-now", flags.fromNow,
+                    "apply changed SQL only to new input, and keep the state and the sinks' rows");
+    change.add_flag(
+        "--reprocess", flags.command.reprocess,
+        "confirm that results and the rows of sinks are replaced; with --from-now, only "
+        "those that cannot continue");
+    change.add_flag("--accept-partial", flags.command.acceptPartial,
+                    "recompute although input may have been deleted");
+}
+
+}  // namespace
+
+void addCtlJobCommands(CLI::App& ctl, const CtlConnection& connection, int& exitCode)
+{
+    const auto flags = std::make_shared<CtlJobFlags>();
+    CLI::App& job = *ctl.add_subcommand("job", "roll back, repartition or pause a cluster's job");
+    job.require_subcommand(1);
+    job.add_subcommand("versions", "list the job's versions")->callback([connection, &exitCode] {
+        exitCode = printOutcome(listJobVersions(connection));
+    });
+    const auto runs = [&](JobAction action, CLI::App* command) {
+        return command->callback([connection, flags, action, &exitCode] {
+            flags->command.action = action;
+            exitCode = printOutcome(manageJob(connection, *flags));
+        });
+    };
+    const auto add = [&](JobAction action, const char* help) {
+        return runs(action, job.add_subcommand(nameOf(action), help));
+    };
+    const auto addRenamed = [&](JobAction action, const char* name, const char* help) {
+        const auto [current, older] = addSpellings(job, name, nameOf(action), help);
+        return std::array{runs(action, current), runs(action, older)};
+    };
+    ManageJobCommand& command = flags->command;
+    CLI::App* const deploy = add(JobAction::kDeploy, olderSpellingOf("foreshard deploy").c_str());
+    addOption(*deploy, "file FILE", flags->file, "the SQL statements")->required();
+    addConfirmations(*deploy, *flags);
+    CLI::App* const back = add(JobAction::kRollBack, "return to an earlier version");
+    back->add_option("version", command.version, "number from `job versions`")->required();
+    back->add_flag("--no-savepoint", flags->skipsSavepoint,
+                   "do not continue from the state in which that version ended");
+    addConfirmations(*back, *flags);
+    for (CLI::App* const one :
+         addRenamed(JobAction::kRescale, "repartition", "change the number of partitions"))
+        one->add_option("partitions", command.partitions, "the new number")->required();
+    addRenamed(JobAction::kBackUp, "backup", "write a backup on one of the cluster's machines");
+    addRenamed(JobAction::kStop, "pause", "stop reading the sources, and keep serving the results");
+    add(JobAction::kResume, "read the sources again");
+    add(JobAction::kCancel, "abandon the change that is being prepared");
+}
+
+void addDeployCommand(CLI::App& app, int& exitCode)
+{
+    const auto ctl = std::make_shared<CtlFlags>();
+    const auto flags = std::make_shared<CtlJobFlags>();
+    flags->command.action = JobAction::kDeploy;
+    CLI::App& deploy = *app.add_subcommand("deploy", "run a SQL file on a cluster, or change it");
+    addOption(deploy, "file FILE", flags->file, "the SQL statements")->required();
+    deploy.add_flag("--dry-run", ctl->dryRun, "print the change plan, and change nothing");
+    addConfirmations(deploy, *flags);
+    addOrigin(deploy, ctl->origin);
+    deploy.add_flag("--json", ctl->json, "print one JSON document");
+    deploy.callback([ctl, flags, &exitCode] {
+        exitCode = printOutcome(manageJob({ctl->origin, ctl->json, ctl->dryRun, ctl->job}, *flags));
+    });
+}
+
+}  // namespace foreshard

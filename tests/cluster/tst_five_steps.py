@@ -1,0 +1,116 @@
+"""`start`, `deploy`, `status`, `backup`, `restore` and `stop`, and their older spellings."""
+import json
+import subprocess
+import unittest
+
+from postgres_source import logical_server
+from program import PROGRAM, ProgramTest
+from walkthrough import stop_clusters
+
+JOB = """CREATE TABLE orders (customer TEXT, total INT) WITH (path = 'orders.csv');
+CREATE MATERIALIZED VIEW spent AS SELECT customer, sum(total) AS spent FROM orders GROUP BY 1;
+"""
+FILE_SINK = "CREATE TABLE o WITH (path = 'out.jsonl'); INSERT INTO o SELECT * FROM orders;"
+
+
+class FiveSteps(ProgramTest):
+    def setUp(self):
+        super().setUp()
+        self.addCleanup(stop_clusters, self)
+        (self.folder / "orders.csv").write_text("customer,total\nann,20\n")
+        (self.folder / "job.sql").write_text(JOB)
+
+    def await_total(self, total, *origin):
+        self.wait_for(lambda: self.call("results", *origin, code=None).stdout
+                      == f"customer,spent\nann,{total}\n")
+
+    def test_without_a_cluster_each_command_names_the_next_step(self):
+        for command in ["status"], ["deploy", "job.sql"], ["ctl", "shards"], ["results"]:
+            self.assertIn("`foreshard start`", self.call(*command, code=2).stderr)
+        self.assertIn("does not exist", self.call("status", "--data", "typo", code=1).stderr)
+        self.assertIn("no cluster", self.call("status", "--data", ".", code=1).stderr)
+        self.assertIn("--data", self.call("stop", code=1).stderr)
+        self.assertEqual(self.call("explain", "job.sql").stdout,
+                         self.call("explain", "--sql", "job.sql").stdout)
+        self.assertIn("--data", self.call("backup", "--to", "b", code=2).stderr)
+        self.assertIn("neither", self.call("restore", "--from", ".", code=2).stderr)
+        self.assertCountEqual([path.name for path in self.folder.iterdir()],
+                              ["orders.csv", "job.sql"])
+
+    def test_a_run_is_watched_backed_up_stopped_and_restored_by_its_directory(self):
+        run = subprocess.Popen([PROGRAM, "run", "--sql", "job.sql", "--data", "d", "--listen",
+                                "ipc://d/ctl.sock"], cwd=self.folder, stderr=subprocess.DEVNULL)
+        self.addCleanup(run.wait)
+        self.addCleanup(run.kill)
+        self.await_total(20, "--data", "d")
+        self.wait_for(lambda: self.call("status", "--data", "d").stdout.startswith("Caught up\n"))
+        self.call("backup", "--data", "d", "--to", "b", "--stop", code=2)
+        self.call("backup", "--data", "d", "--to", "b")
+        self.assertIn("the run has stopped", self.call("stop", "--data", "d").stderr)
+        self.assertEqual(run.wait(60), 0)
+        self.assertIn("nothing is running", self.call("status", "--data", "d", code=1).stderr)
+        self.assertIn("--data is required", self.call("restore", "--from", "b", code=2).stderr)
+        self.append("orders.csv", "ann,5")
+        self.call("restore", "--from", "b", "--sql", "job.sql", "--partitions", 2)
+        self.await_total(25)
+
+    def test_a_refused_restore_creates_nothing_and_keeps_the_old_cluster(self):
+        (self.folder / "job.sql").write_text(JOB + FILE_SINK)
+        self.call("start", "--sql", "job.sql", "--machines", 1)
+        self.await_total(20)
+        self.call("backup", "--to", "b")
+        self.append("orders.csv", "ann,5")
+        self.wait_for(lambda: sum(len(file.read_text().splitlines())
+                                  for file in self.folder.glob("out*.jsonl")) == 2)
+        self.call("stop")
+        restore = ("restore", "--from", "b", "--machines", 1)
+        self.assertIn("already has a cluster", self.call(*restore, code=2).stderr)
+        self.assertIn("--accept-repeats", self.call(*restore, "--data", "r", code=2).stderr)
+        (self.folder / "orders.csv").rename(self.folder / "away")
+        refused = self.call(*restore, "--data", "r", "--accept-repeats", code=1)
+        self.assertIn("orders.csv does not exist", refused.stderr)
+        self.assertFalse((self.folder / "r").exists())
+        (self.folder / "away").rename(self.folder / "orders.csv")
+        self.call("start")
+        self.await_total(25)
+
+    def test_both_spellings_work_and_a_refusal_has_its_code_and_values(self):
+        self.call("start", "--sql", "job.sql", "--machines", 1, "--partitions", 2)
+        self.await_total(20)
+        for pause in "pause", "stop":
+            self.call("ctl", "job", pause)
+            self.wait_for(lambda: self.call("status").stdout.startswith("Paused\n"))
+            self.call("ctl", "job", "resume")
+        shards = json.loads(self.call("status", "--json").stdout)["shards"]
+        missing = max(shard["id"] for shard in shards) + 50  # of the second partition
+        for rewind in "rewind", "restore":
+            reply = json.loads(self.call("ctl", "--json", rewind, missing, 1, code=1).stdout)
+            self.assertEqual(
+                [reply[key] for key in ("error", "reason", "values", "advice")],
+                ["not-found", "no-such-shard", {"shard": str(missing)}, "see `shards`"])
+
+    def test_a_job_that_its_database_refuses_is_not_deployed(self):
+        server = logical_server(type(self))
+        server.sql("CREATE TABLE orders (customer text PRIMARY KEY, total int);"
+                   "INSERT INTO orders VALUES ('ann', 20);"
+                   "CREATE PUBLICATION shop FOR TABLE orders")
+        url = f"postgres://test@127.0.0.1:{server.port}"
+        job = (f"CREATE TABLE orders WITH (connector = 'postgres-cdc', url = '{url}/postgres', "
+               "publication = 'shop');" + JOB.splitlines()[1])
+        self.call("start", "--machines", 1)
+        (self.folder / "job.sql").write_text(
+            f"{job} CREATE TABLE t WITH (connector = 'postgres', url = '{url}/typo');"
+            "INSERT INTO t SELECT * FROM spent;")
+        self.assertIn('"typo" does not exist', self.call("deploy", "job.sql", code=2).stderr)
+        self.assertTrue(self.call("status").stdout.startswith("no job yet"))
+        (self.folder / "job.sql").write_text(job)
+        self.call("deploy", "job.sql")
+        (self.folder / "job.sql").write_text(job.replace("'shop'", "'typo'"))
+        self.assertIn("publication typo does not exist",
+                      self.call("deploy", "job.sql", "--reprocess", code=2).stderr)
+        server.sql("UPDATE orders SET total = 25")
+        self.await_total(25)
+
+
+if __name__ == "__main__":
+    unittest.main()
