@@ -16,17 +16,19 @@ import time
 import unittest
 import urllib.parse
 
-from postgres_source import logical_server
+import write_lists
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ.get("FORESHARD", ROOT / "build/bin/foreshard")).absolute()
 README = ROOT / "README.md"
 TUTORIAL = ROOT / "docs/start/tutorial.md"
+DEMOS = ROOT / "docs/appendix/demos.md"
+ONE_PROCESS = ROOT / "docs/appendix/one-process.md"
 PATIENCE = 120  # seconds; only a failing test waits this long
 
 FENCE = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 LINK = re.compile(r"\]\(([^)\s]+)[^)]*\)|^\[[^\]]+\]: +(\S+)", re.MULTILINE)
-QUERY = re.compile(r"foreshard (results .*|ctl .* nodes)|.*psql .* -U foreshard .*")
+QUERY = re.compile(r"foreshard (results.*|ctl .* nodes)|.*psql .* -c .SELECT .*")
 ADDRESS = re.compile(r"127\.0\.0\.1(:| -p )(\d+)")
 DEMO = re.compile(r"foreshard run --scenario .*")
 
@@ -155,11 +157,32 @@ class Readme(unittest.TestCase):
         self.assertLessEqual(len(README.read_text("utf-8").split()), 800)
 
 
+class Guide(unittest.TestCase):
+    maxDiff = None
+
+    def test_it_has_about_30000_words(self):
+        words = sum(len(page.read_text("utf-8").split()) for page in pages(ROOT / "docs")
+                    if not {"appendix", "internals"} & set(page.relative_to(ROOT).parts))
+        self.assertLessEqual(words, 32_000, "move rare options and rules to the appendix")
+
+    def test_the_generated_lists_are_current(self):
+        for name, text in write_lists.pages().items():
+            with self.subTest(name):
+                self.assertEqual((write_lists.FOLDER / name).read_text(), text, "run ./dev lists")
+
+
 class Commands(FolderTest):
     def setUp(self):
         super().setUp()
         self.log = self.folder / "stderr"
         self.ports = {}
+        self.addCleanup(self.stop_clusters)
+
+    def stop_clusters(self):
+        """Their processes have left the shell's process group."""
+        for lock in self.folder.rglob("up.lock"):
+            subprocess.run([PROGRAM, "stop", "--data", lock.parent], capture_output=True,
+                           timeout=PATIENCE)
 
     def start(self, *command):
         """Starts a process group, which is killed when the test ends."""
@@ -223,17 +246,22 @@ class Commands(FolderTest):
         self.follow(README)
 
     def test_tutorial_runs_as_printed(self):
-        self.ports["5432"] = logical_server(type(self)).port
         self.follow(TUTORIAL)
 
+    def test_jobs_in_psql_run_as_printed(self):
+        self.follow(ROOT / "docs/jobs/catalog.md")
+
+    def test_a_sql_job_in_one_process_runs_as_printed(self):
+        self.follow(ONE_PROCESS)
+
     def test_only_the_endless_demo_is_outside_the_executed_blocks(self):
-        for page in README, TUTORIAL:
+        for page in README, TUTORIAL, DEMOS, ONE_PROCESS:
             for language, text in FENCE.findall(page.read_text("utf-8")):
                 if language != "sh":
                     self.assertNotRegex(DEMO.sub("", text), r"(?m)^ *foreshard ")
 
     def test_headless_demo_runs_until_interrupted(self):
-        command = shlex.split(DEMO.search(TUTORIAL.read_text("utf-8"))[0])
+        command = shlex.split(DEMO.search(DEMOS.read_text("utf-8"))[0])
         demo = self.start(*command)
         query = [PROGRAM, "results", "--limit", "1", "--data", command[command.index("--data") + 1]]
         deadline = time.monotonic() + PATIENCE
