@@ -18,7 +18,6 @@ QString jobLineOf(const ClusterSnapshot& snapshot)
                 return QObject::tr("Jobs: %1").arg(jobs);
             return QObject::tr("Machines: %1").arg(snapshot.machines.size());
         case JobPhase::kStopped:
-            return QObject::tr("Job paused");
         case JobPhase::kRunning:
             return QObject::tr("Job v%1").arg(std::max(1U, snapshot.job.version));
         case JobPhase::kUnmanaged:

@@ -386,7 +386,6 @@
     <message><source>Invite…</source><translation>Einladen…</translation></message>
     <message><source>Its invitation is deleted from this computer, but is not revoked.</source><translation>Ihre Einladung wird von diesem Rechner gelöscht, aber nicht widerrufen.</translation></message>
     <message><source>Its machines on this computer stop. The job and its state are kept, and continue at the next start.</source><translation>Seine Maschinen auf diesem Rechner stoppen. Der Job und sein Zustand bleiben erhalten und werden beim nächsten Start fortgesetzt.</translation></message>
-    <message><source>Job paused</source><translation>Job angehalten</translation></message>
     <message><source>Jobs</source><translation>Jobs</translation></message>
     <message><source>Key folder</source><translation>Schlüsselordner</translation></message>
     <message><source>Kill</source><translation>Hart beenden</translation></message>
