@@ -1,4 +1,4 @@
-"""A partition loses its disk after the source's broker has deleted input that it had read."""
+"""The source's broker has deleted input that a partition had read, and no checkpoint covers it."""
 import json
 import shutil
 import time
@@ -109,6 +109,35 @@ class ExpiringInputTest(PartitionedTest):
         self.begin(orders, partitions=2, query=query % "")
         self.check_accepted_loss(orders, {"query": query % ", on_loss = 'skip'"})
         self.assertEqual(self.counted(), 600)
+
+    def feed_and_purge(self, orders):
+        self.running()
+        self.feed(orders)
+        orders.client.api("STREAM.PURGE.ORDERS")
+        self.feed(orders)
+
+    def test_job_is_changed_repartitioned_and_backed_up_with_all_rows(self):
+        orders = NatsOrders(self, inputs=1)
+        query = f"""CREATE TABLE orders (shop TEXT)
+            WITH (connector = 'nats', url = '{orders.server.address}', stream = 'ORDERS');
+            CREATE MATERIALIZED VIEW shops AS SELECT shop, count(*) FROM orders %s GROUP BY shop"""
+        changed = query % "WHERE shop <> 'closed'"
+        self.append("changed.sql", changed)
+        self.begin(orders, query=query % "")
+
+        self.feed_and_purge(orders)
+        self.machine.ctl("job", "deploy", self.folder / "changed.sql", "--from-now")
+        self.feed_and_purge(orders)
+        self.machine.call("cluster", "settings", "--partitions", 2)
+        self.feed_and_purge(orders)
+        self.machine.call("cluster", "backup", "--to", self.folder / "backup")
+        self.feed(orders)
+
+        self.lose_cluster()
+        self.start_cluster("--from", self.folder / "backup", roles=("edge",), partitions=2,
+                           query=changed, **RARELY)
+        self.machine, = self.machines
+        self.wait_for(lambda: self.counted() == len(orders.lines))
 
 
 if __name__ == "__main__":

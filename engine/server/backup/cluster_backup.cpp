@@ -8,9 +8,11 @@
 #include "engine/server/backup/catalog_backup.h"
 #include "engine/server/backup/run_backup.h"
 #include "engine/server/machine/blocking_calls.h"
+#include "engine/server/machine/cluster_client.h"
 #include "engine/server/partition/partition_options.h"
 
 #include <future>
+#include <map>
 #include <thread>
 
 namespace foreshard {
@@ -70,6 +72,18 @@ Status saveAndCopy(const ClusterBackup& request, const std::string& name)
     return whileRenewingSavepoint(request, name, [&] { return copyCut(request, cut); });
 }
 
+// A copy rereads the input since the last checkpoints from the source's broker. If the broker has
+// deleted that input, only the workers have it, and new checkpoints make it unnecessary.
+template <class Copy>
+auto repeatAfterCheckpoints(const ClusterBackup& request, const Copy& copy)
+{
+    auto outcome = copy();
+    if (outcome.ok() || outcome.error().code != Errc::kCorrupt) return outcome;
+    request.say("the broker lacks data for the copy: taking checkpoints, and copying again");
+    checkpointShards(request, request.patience);
+    return copy();
+}
+
 }  // namespace
 
 Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::string& name)
@@ -121,6 +135,29 @@ Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
     return job;
 }
 
+Result<SavedJob> copyStoppedJob(const ClusterBackup& request, const SavepointCut& cut)
+{
+    return repeatAfterCheckpoints(request, [&] { return copyLogs(request, cut); });
+}
+
+void checkpointShards(const ClusterBackup& job, Nanos patience)
+{
+    const auto deadline = std::chrono::steady_clock::now() + patience;
+    for (std::map<ShardId, FrameNo> wanted;; std::this_thread::sleep_for(100ms)) {
+        const Result<ClusterSnapshot> status = askStatus(job.folder, patience);
+        if (!status.ok()) return;
+        bool isSaved = true;
+        for (const ShardSnapshot& shard : status->shards) {
+            const FrameNo saved = shard.hasCheckpoint ? shard.lastCheckpoint.n : 0;
+            if (shard.applied <= saved) continue;
+            const auto [frame, isNew] = wanted.try_emplace(shard.id, shard.applied);
+            if (isNew && !job.ask({.id = 1, .body = CheckpointCommand{shard.id}}).ok()) return;
+            isSaved = isSaved && frame->second <= saved;
+        }
+        if (isSaved || std::chrono::steady_clock::now() > deadline) return;
+    }
+}
+
 namespace {
 
 Status backUpState(const ClusterBackup& request)
@@ -134,14 +171,18 @@ Status backUpState(const ClusterBackup& request)
             "run the command on an edge");
     if (roster.replica.empty()) return backUpWithoutBroker(request);
     const std::string prefix(request.stops ? kStoppingSavepoint : "backup-");
-    const std::string name = prefix + std::to_string(SystemRandom().next() >> 32U);
     bool asked = false;
-    Status status = writeBackup(request.to, roster.partitions, outputStreamOf(roster, 0), [&] {
-        asked = true;
-        return saveAndCopy(request, name);
+    Status status = repeatAfterCheckpoints(request, [&] {
+        const std::string name = prefix + std::to_string(SystemRandom().next() >> 32U);
+        Status written = writeBackup(request.to, roster.partitions, outputStreamOf(roster, 0), [&] {
+            asked = true;
+            return saveAndCopy(request, name);
+        });
+        // Otherwise the savepoint expires.
+        if (asked)
+            static_cast<void>(request.ask(jobSavepointCommand(SavepointAction::kRelease, name)));
+        return written;
     });
-    // Otherwise the savepoint expires.
-    if (asked) static_cast<void>(request.ask(jobSavepointCommand(SavepointAction::kRelease, name)));
     if (!status.ok() && asked && request.stops)
         request.say("the sources may be stopped: `foreshard cluster resume` starts them again");
     return status;

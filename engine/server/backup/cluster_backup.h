@@ -31,6 +31,10 @@ Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::stri
 // Copies the partition logs up to the savepoint into `request.to`. The checkpoints stay in the
 // cluster's repository, so the result is valid only as long as the savepoint.
 Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut);
+// copyLogs() for a job whose sources are stopped. It takes checkpoints if the copy needs them.
+Result<SavedJob> copyStoppedJob(const ClusterBackup& request, const SavepointCut& cut);
+// Waits until checkpoints cover what the shards have applied. Gives up after a failure.
+void checkpointShards(const ClusterBackup& job, Nanos patience);
 // Saves the deployed job, and on a control machine the catalog.
 Status backUpCluster(const ClusterBackup& request);
 

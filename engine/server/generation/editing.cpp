@@ -139,7 +139,7 @@ Status seedEditedJob(const ChangePlan& plan, const GenerationWork& preparation)
     FS_TRY(const SavepointCut cut, preparation.stopSources());
     ClusterBackup stop = preparation.stop;
     stop.withHistory = !plan.dropsStoredInput;
-    FS_TRY(SavedJob job, copyLogs(stop, cut));
+    FS_TRY(SavedJob job, copyStoppedJob(stop, cut));
     job.partitions = next.roster.partitions;
     stop.sayProgress("writing the partition logs of the new job");
     StrandThread strand("fs-upload");

@@ -44,7 +44,7 @@ Status seedFromSavepoint(const GenerationWork& preparation)
                      + std::to_string(next.roster.partitions) + " partitions");
     FS_TRY(const SavepointCut cut, preparation.stopSources());
     // The stopped partitions delete no checkpoint, so the division reads them in place.
-    FS_TRY(const SavedJob job, copyLogs(stop, cut));
+    FS_TRY(const SavedJob job, copyStoppedJob(stop, cut));
     std::atomic<bool> needsCheckpoints{true};
     const auto requested = std::async(
         std::launch::async, [&] { return requestLastCheckpoints(stop, job, needsCheckpoints); });

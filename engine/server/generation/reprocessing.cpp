@@ -12,15 +12,12 @@
 #include "engine/server/generation/sink_history.h"
 #include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/checkpoint_upload.h"
-#include "engine/server/machine/cluster_client.h"
 #include "engine/server/partition/connectors/job_record.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/predecessor.h"
 
 #include <filesystem>
 #include <future>
-#include <set>
-#include <thread>
 
 namespace foreshard {
 namespace {
@@ -150,28 +147,6 @@ Status recordJobWithoutSinks(const NextGeneration& next, const StreamSchema& sch
     return {};
 }
 
-// The stopped job becomes a savepoint, which would need the input since its last checkpoints.
-// The change continues without them after a failure or the patience.
-void checkpointStoppedJob(const ClusterBackup& job)
-{
-    constexpr Nanos kPatience = 5s;
-    const auto deadline = std::chrono::steady_clock::now() + kPatience;
-    for (std::set<ShardId> asked;; std::this_thread::sleep_for(100ms)) {
-        const Result<ClusterSnapshot> status = askStatus(job.folder, kPatience);
-        if (!status.ok()) return;
-        bool isSaved = true;
-        for (const ShardSnapshot& shard : status->shards) {
-            if (shard.applied <= (shard.hasCheckpoint ? shard.lastCheckpoint.n : 0)) continue;
-            isSaved = false;
-            if (std::chrono::steady_clock::now() > deadline) return;
-            if (asked.insert(shard.id).second
-                && !job.ask({.id = 1, .body = CheckpointCommand{shard.id}}).ok())
-                return;
-        }
-        if (isSaved) return;
-    }
-}
-
 Status buildFromSources(const GenerationWork& preparation)
 {
     const NextGeneration& next = preparation.next;
@@ -188,8 +163,9 @@ Status buildFromSources(const GenerationWork& preparation)
     std::future<void> checkpoints;  // its destructor waits
     if (!next.task || !next.task->replacesFailingJob) {
         FS_TRY_STATUS(preparation.stopSources());
+        // The stopped job becomes a savepoint, which would need the input since its checkpoints.
         checkpoints =
-            std::async(std::launch::async, checkpointStoppedJob, std::cref(preparation.stop));
+            std::async(std::launch::async, checkpointShards, std::cref(preparation.stop), 5s);
     }
     FS_TRY_STATUS(built.catchUp(next.cluster.patience));
     FS_TRY_STATUS(built.stop());
