@@ -112,6 +112,8 @@ class MovePause(Backlog):
             pauses[name] = []
             for _ in range(asked("RUNS", 5)):
                 # The first checkpoint after a move is still part of that move.
+                for shard in self.shards(0):
+                    self.accepted(0, "checkpoint", shard)
                 self.shards(0, lambda shards: all(
                     one["last_checkpoint"]["epoch"] == one["epoch"] for one in shards.values()))
                 time.sleep(3)
