@@ -54,8 +54,17 @@ class CatalogTest(OperatorClient, ProgramTest):
         self.db = self.connect()
 
     def operate(self, *words):
-        """The output of a `ctl` command that must succeed."""
-        return self.call("ctl", "--connect", self.endpoint, *words).stdout
+        """The output of a `ctl` command that must succeed.
+
+        A new worker answers queries before its first report has reached the coordinator, which
+        refuses commands for the partition until then.
+        """
+        def answer():
+            done = self.call("ctl", "--connect", self.endpoint, *words, code=None)
+            return "is starting: try again in a moment" not in done.stderr and done
+        done = self.wait_for(answer)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout
 
     def restart_cluster(self):
         self.call("cluster", "down")

@@ -388,8 +388,7 @@ class Databases(CatalogTest):
         shown = [self.rows(f"SHOW CREATE {kind} {name}")
                  for name, kind, _ in self.rows("SHOW OBJECTS")]
         for command in ("status", "events"):
-            shown.append(self.call("ctl", "--connect", f"ipc://{self.cluster}/m0/ctl.sock", "--job",
-                                   "report", "--partition", 0, "--json", command).stdout)
+            shown.append(self.operate("--job", "report", "--partition", 0, "--json", command))
         self.assertIn("password = SECRET login", str(shown))
         self.assertNotIn("hunter2", str(shown) + self.read("foreshard-cluster/m0.log"))
 
