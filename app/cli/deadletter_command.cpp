@@ -1,9 +1,10 @@
 // `foreshard deadletter`: the records that were given up because the operator failed on them.
 #include "app/cli/commands.h"
+#include "app/cli/origin.h"
 #include "app/cli/run/run_settings.h"
 #include "app/settings/add_option.h"
-#include "engine/storage/control_log/single_control_log.h"
 #include "engine/common/env/real/files/posix_disk.h"
+#include "engine/storage/control_log/single_control_log.h"
 
 #include <cstdio>
 #include <memory>
@@ -46,47 +47,51 @@ Json letterJson(const DeadLetter& letter)
             {"raw_base64", base64(letter.raw)}};
 }
 
-int list(const std::string& data, bool json)
+struct Flags {
+    std::string data;
+    PartitionChoice partition;
+    bool json = false;
+};
+
+Result<std::string> listing(const Flags& flags)
 {
+    FS_TRY(const std::string data, dataOrDefaultCluster(flags.data, "deadletter"));
+    FS_TRY(const auto folders, foldersToRead(data, flags.partition, Reading::kState, true));
     PosixDisk disk;
-    const Result<std::vector<DeadLetter>> letters = SingleControlLog::readLetters(disk, data);
-    if (!letters.ok()) return reportError(letters.error());
-    if (json) {
-        Json all = {{"dead_letters", Json::array()}};
-        for (const DeadLetter& letter : *letters)
-            all["dead_letters"].push_back(letterJson(letter));
-        return printOut(all.dump(2, ' ', false, Json::error_handler_t::replace) + "\n");
+    Json all = Json::array();
+    std::string text;
+    for (const PartitionCopy& folder : folders) {
+        const bool namesPartition = !flags.partition && folder.partition != kNoPartition;
+        FS_TRY(const auto letters, SingleControlLog::readLetters(disk, folder.path));
+        for (const DeadLetter& letter : letters) {
+            all.push_back(letterJson(letter));
+            if (namesPartition) {
+                all.back()["partition"] = folder.partition;
+                text += partitionName(folder.partition) + ": ";
+            }
+            text += describe(letter.place) + ", key " + shown(letter.key) + ", "
+                    + std::to_string(letter.raw.size()) + " bytes, " + std::to_string(letter.tries)
+                    + " tries: " + shown(letter.reason) + "\n";
+        }
     }
-    for (const DeadLetter& letter : *letters) {
-        const std::string line = describe(letter.place) + ", key " + shown(letter.key) + ", "
-                                 + std::to_string(letter.raw.size()) + " bytes, "
-                                 + std::to_string(letter.tries) + " tries: " + shown(letter.reason)
-                                 + "\n";
-        if (const int code = printOut(line); code != 0) return code;
-    }
-    return 0;
+    if (!flags.json) return text;
+    return Json{{"dead_letters", all}}.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 
 }  // namespace
 
 void addDeadletterCommand(CLI::App& app, int& exitCode)
 {
-    struct Flags {
-        std::string data;
-        PartitionChoice partition;
-        bool json = false;
-    };
     const auto flags = std::make_shared<Flags>();
     CLI::App* command = app.add_subcommand(
         "deadletter", "list the records that were skipped because the operator failed on them");
-    addOption(*command, "--data DIR", flags->data, "data directory")->required();
+    addOption(*command, "--data DIR", flags->data, kAnyDirectoryHelp);
     command->add_flag("--json", flags->json,
                       "print one JSON document, including the records' bytes");
     addPartitionOption(*command, flags->partition);
     command->callback([flags, &exitCode] {
-        const auto folders = foldersToRead(flags->data, flags->partition, Reading::kState);
-        exitCode =
-            folders.ok() ? list(folders->front().path, flags->json) : reportError(folders.error());
+        const Result<std::string> text = listing(*flags);
+        exitCode = text.ok() ? printOut(*text) : reportError(text.error());
     });
 }
 

@@ -80,14 +80,20 @@ void addOrigin(CLI::App& command, Origin& origin)
     addDialOptions(command, origin.security);
 }
 
+Result<std::string> dataOrDefaultCluster(const std::string& data, const std::string& command,
+                                         const std::string& alternatives)
+{
+    if (!data.empty()) return data;
+    if (pathExists(kDefaultClusterFolder)) return std::string(kDefaultClusterFolder);
+    return Error{Errc::kInvalid, command + ": " + alternatives
+                                     + " is required, because `foreshard start` has created no "
+                                       "cluster in this folder"}
+        .withAdvice("see `foreshard " + command + " --help`");
+}
+
 Result<std::string> directoryOf(const Origin& origin)
 {
-    if (!origin.data.empty()) return origin.data;
-    if (pathExists(kDefaultClusterFolder)) return std::string(kDefaultClusterFolder);
-    return Error{Errc::kInvalid, origin.command
-                                     + ": --connect or --data is required, because `foreshard "
-                                       "start` has created no cluster in this folder"}
-        .withAdvice("see `foreshard " + origin.command + " --help`");
+    return dataOrDefaultCluster(origin.data, origin.command, "--connect or --data");
 }
 
 Result<Message> askOrigin(const Origin& origin, const Command& command)

@@ -33,6 +33,8 @@ struct Origin {
 void addOrigin(CLI::App& command, Origin& origin);
 
 // --data, or else the default cluster. kInvalid: there is neither.
+Result<std::string> dataOrDefaultCluster(const std::string& data, const std::string& command,
+                                         const std::string& alternatives = "--data");
 Result<std::string> directoryOf(const Origin& origin);
 
 // As askEngine(). A directory is reached through its socket, and is resolved at each call, so that

@@ -1,19 +1,20 @@
 // `foreshard rejects` and `foreshard retry`: rows that could not be read.
 #include "app/cli/commands.h"
+#include "app/cli/origin.h"
 #include "app/cli/run/retry.h"
 #include "app/cli/run/run_settings.h"
-#include "engine/server/report/reject_keys.h"
 #include "app/settings/row_options.h"
-#include "engine/job/archive/proof_range.h"
 #include "engine/common/model/job/event_time.h"
-#include "engine/job/archive/row_lists.h"
-#include "engine/storage/control_log/single_control_log.h"
-#include "engine/job/archive/tracing/locate.h"
-#include "engine/job/archive/rejects.h"
-#include "engine/connectors/format/readable.h"
-#include "engine/common/model/rows/more_values.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/rows/more_values.h"
+#include "engine/connectors/format/readable.h"
+#include "engine/job/archive/proof_range.h"
+#include "engine/job/archive/rejects.h"
+#include "engine/job/archive/row_lists.h"
+#include "engine/job/archive/tracing/locate.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/report/reject_keys.h"
+#include "engine/storage/control_log/single_control_log.h"
 
 namespace foreshard {
 namespace {
@@ -64,11 +65,11 @@ std::string rowText(const RejectedRow& row, const std::string& detail = {})
 
 std::string rowJson(const RejectedRow& row, const std::string& detail = {})
 {
-    return "\n{\"offset\":" + std::to_string(row.record.offset)
+    return "\"offset\":" + std::to_string(row.record.offset)
            + ",\"origin\":" + jsonString(row.origin) + ",\"line\":" + std::to_string(row.line)
            + ",\"lines\":" + std::to_string(row.lines) + ",\"reason\":" + jsonString(reasonOf(row))
            + ",\"text\":" + jsonString(lineOf(row.record))
-           + (detail.empty() ? "" : ",\"detail\":" + jsonString(detail)) + '}';
+           + (detail.empty() ? "" : ",\"detail\":" + jsonString(detail));
 }
 
 std::string countsJson(const Counts& counts)
@@ -97,10 +98,10 @@ Status print(const std::string& text)
 // A stage does not know the source line of its rows, so the keys for that are empty.
 std::string stageRowJson(const ListedRow& row)
 {
-    return "\n{\"offset\":0,\"origin\":" + jsonString(row.place)
+    return "\"offset\":0,\"origin\":" + jsonString(row.place)
            + R"(,"line":0,"lines":0,"reason":"late","text":)" + jsonString(row.text)
            + ",\"time\":" + jsonString(isoMoment(row.timeMs))
-           + ",\"watermark\":" + jsonString(isoMoment(row.watermarkMs)) + '}';
+           + ",\"watermark\":" + jsonString(isoMoment(row.watermarkMs));
 }
 
 std::string stageRowText(const ListedRow& row)
@@ -109,71 +110,126 @@ std::string stageRowText(const ListedRow& row)
            + isoMoment(row.watermarkMs) + ": " + printable(row.text) + '\n';
 }
 
-Status listLate(const Flags& flags, Disk& disk, const std::string& data, const Archive& archive,
-                const StreamSchema& schema)
-{
-    std::uint64_t rows = 0;
-    const auto show = [&](const std::string& json, const std::string& text) -> Status {
-        if (++rows > flags.limit) return {};
-        return print(flags.json ? (rows > 1 ? "," : "") + json : text);
-    };
-    FS_TRY(const auto plan, planToFollow(disk, data));
-    if (flags.json) FS_TRY_STATUS(print("{\"late\":["));
-    if (plan) {
-        const auto visit = [&](const ListedRow& row) {
-            return show(stageRowJson(row), stageRowText(row));
+// Prints the rows of one stream, or of all partitions in turn.
+class Listing {
+public:
+    explicit Listing(const Flags& flags) : flags_(flags) {}
+
+    Status printAll(const std::vector<PartitionCopy>& folders)
+    {
+        if (flags_.json) FS_TRY_STATUS(print(flags_.late ? "{\"late\":[" : "{\"rejects\":["));
+        for (const PartitionCopy& folder : folders) {
+            partition_ = flags_.partition ? kNoPartition : folder.partition;
+            FS_TRY(const StreamSchema schema, schemaOf(disk_, folder.path));
+            FS_TRY(const Archive archive, Archive::open(disk_, folder.path));
+            begins_[partition_] = archive.begin();
+            FS_TRY_STATUS(flags_.late ? printLate(folder.path, archive, schema)
+                                      : printRejected(archive, schema));
+        }
+        if (flags_.json) return print("],\n" + totalsJson() + ',' + beginsJson() + "}\n");
+        sayTotals();
+        return {};
+    }
+
+private:
+    static std::string prefixOf(std::uint32_t partition)
+    {
+        return partition == kNoPartition ? "" : partitionName(partition) + ": ";
+    }
+
+    // `members`: of the row's JSON object.
+    Status printRow(const std::string& members, const std::string& text)
+    {
+        if (++rows_ > flags_.limit) return {};
+        if (!flags_.json) return print(prefixOf(partition_) + text);
+        const std::string partition =
+            partition_ == kNoPartition ? "" : "\"partition\":" + std::to_string(partition_) + ',';
+        return print((rows_ > 1 ? ",\n{" : "\n{") + partition + members + '}');
+    }
+
+    Status printLate(const std::string& data, const Archive& archive, const StreamSchema& schema)
+    {
+        FS_TRY(const auto plan, planToFollow(disk_, data));
+        if (!plan)
+            return forLateRows(archive, schema, [this](const RejectedRow& row) {
+                return printRow(rowJson(row), rowText(row));
+            });
+        const auto visit = [this](const ListedRow& row) {
+            return printRow(stageRowJson(row), stageRowText(row));
         };
-        FS_TRY(const ControlState known, SingleControlLog::readHistory(disk, data));
+        FS_TRY(const ControlState known, SingleControlLog::readHistory(disk_, data));
         FS_TRY(const auto notes, forLateStageRows({{}, archive, known, schema, *plan}, visit));
         for (const std::string& note : notes)
-            say(note, Tone::kWarning);
-    } else {
-        FS_TRY_STATUS(forLateRows(archive, schema, [&](const RejectedRow& row) {
-            return show(rowJson(row), rowText(row));
-        }));
+            say(prefixOf(partition_) + note, Tone::kWarning);
+        return {};
     }
-    const std::string begin = std::to_string(archive.begin());
-    if (flags.json)
-        return print("],\n\"count\":" + std::to_string(rows) + ",\"from_offset\":" + begin + "}\n");
-    say("late rows from offset " + begin + " on: " + std::to_string(rows));
-    return {};
-}
+
+    Status printRejected(const Archive& archive, const StreamSchema& schema)
+    {
+        FS_TRY(const RejectExplainer explain, rejectExplainerOf(schema));
+        return forRejectedRows(archive, schema, [&](const RejectedRow& row) -> Status {
+            const RejectReason reason = row.record.reason;
+            if (!row.rowStart || flags_.words.reason.value_or(reason) != reason) return {};
+            ++(row.retriedAt ? retried_ : counts_[reason]);
+            if (row.retriedAt || rows_ >= flags_.limit) return {};
+            const std::string detail = explain(row.record, row.header);
+            return printRow(rowJson(row, detail), rowText(row, detail));
+        });
+    }
+
+    std::string totalsJson() const
+    {
+        if (flags_.late) return "\"count\":" + std::to_string(rows_);
+        return "\"by_reason\":" + countsJson(counts_) + ",\"retried\":" + std::to_string(retried_);
+    }
+
+    std::string beginsJson() const
+    {
+        if (begins_.contains(kNoPartition))
+            return "\"from_offset\":" + std::to_string(begins_.at(kNoPartition));
+        std::string members;
+        for (const auto& [partition, begin] : begins_)
+            members += (members.empty() ? "" : ",") + jsonString(std::to_string(partition)) + ':'
+                       + std::to_string(begin);
+        return "\"from_offsets\":{" + members + '}';
+    }
+
+    void sayTotals() const
+    {
+        if (flags_.late && begins_.contains(kNoPartition)) {
+            say("late rows from offset " + std::to_string(begins_.at(kNoPartition))
+                + " on: " + std::to_string(rows_));
+            return;
+        }
+        sayCounts(counts_, " rejected as ");
+        if (flags_.late)
+            say("late rows: " + std::to_string(rows_));
+        else if (counts_.empty())
+            say(flags_.words.reason ? "no rows were rejected for this reason"
+                                    : "no rows were rejected");
+        if (retried_ > 0)
+            say(std::to_string(retried_) + " earlier rejects were reprocessed by `retry`");
+        for (const auto& [partition, begin] : begins_)
+            if (begin > 0)
+                say(prefixOf(partition) + "retention has deleted the records before offset "
+                        + std::to_string(begin),
+                    Tone::kWarning);
+    }
+
+    const Flags& flags_;
+    PosixDisk disk_;
+    std::uint32_t partition_ = kNoPartition;  // unless several partitions are listed
+    std::map<std::uint32_t, Offset> begins_;
+    Counts counts_;
+    std::uint64_t rows_ = 0;
+    std::uint64_t retried_ = 0;
+};
 
 Status list(const Flags& flags)
 {
-    PosixDisk disk;
-    FS_TRY(const auto folders,
-           foldersToRead(flags.words.changes.data, flags.partition, Reading::kRecords));
-    const std::string& data = folders.front().path;
-    FS_TRY(const StreamSchema schema, schemaOf(disk, data));
-    FS_TRY(const Archive archive, Archive::open(disk, data));
-    if (flags.late) return listLate(flags, disk, data, archive, schema);
-    FS_TRY(const RejectExplainer explain, rejectExplainerOf(schema));
-    Counts counts;
-    std::uint64_t rows = 0;
-    std::uint64_t retried = 0;
-    if (flags.json) FS_TRY_STATUS(print("{\"rejects\":["));
-    FS_TRY_STATUS(forRejectedRows(archive, schema, [&](const RejectedRow& row) -> Status {
-        const RejectReason reason = row.record.reason;
-        if (!row.rowStart || flags.words.reason.value_or(reason) != reason) return {};
-        ++(row.retriedAt ? retried : counts[reason]);
-        if (row.retriedAt || ++rows > flags.limit) return {};
-        const std::string detail = explain(row.record, row.header);
-        return print(flags.json ? (rows > 1 ? "," : "") + rowJson(row, detail)
-                                : rowText(row, detail));
-    }));
-    if (flags.json)
-        return print("],\n\"by_reason\":" + countsJson(counts)
-                     + ",\"retried\":" + std::to_string(retried)
-                     + ",\"from_offset\":" + std::to_string(archive.begin()) + "}\n");
-    sayCounts(counts, " rejected as ");
-    if (counts.empty())
-        say(flags.words.reason ? "no rows were rejected for this reason" : "no rows were rejected");
-    if (retried > 0) say(std::to_string(retried) + " earlier rejects were reprocessed by `retry`");
-    if (archive.begin() > 0)
-        say("retention has deleted the records before offset " + std::to_string(archive.begin()),
-            Tone::kWarning);
-    return {};
+    FS_TRY(const std::string data, dataOrDefaultCluster(flags.words.changes.data, "rejects"));
+    FS_TRY(const auto folders, foldersToRead(data, flags.partition, Reading::kRecords, true));
+    return Listing(flags).printAll(folders);
 }
 
 Status retry(const Flags& flags)
@@ -196,7 +252,10 @@ Status retry(const Flags& flags)
 std::shared_ptr<Flags> addCommon(CLI::App& command, Status (*work)(const Flags&), int& exitCode)
 {
     auto flags = std::make_shared<Flags>();
-    addOption(command, "--data DIR", flags->words.changes.data, "data directory")->required();
+    if (work == list)
+        addOption(command, "--data DIR", flags->words.changes.data, kAnyDirectoryHelp);
+    else
+        addOption(command, "--data DIR", flags->words.changes.data, "data directory")->required();
     addOption(command, "--reason REASON", flags->reason,
               "only rows rejected for this reason, e.g. value-not-a-number");
     command.add_flag("--json", flags->json, "print one JSON document");

@@ -70,6 +70,11 @@ class Shuffles(PartitionedTest):
         self.assert_as_alone()
         rejects = [self.machines[0].call("rejects", "--partition", n).stdout for n in range(3)]
         self.assertEqual([text.count("not JSON") for text in rejects], [0, 1, 0])
+        self.assertEqual(self.machines[0].call("rejects").stdout, "partition 1: " + rejects[1])
+        listed = json.loads(self.machines[0].call("rejects", "--json").stdout)
+        self.assertEqual([(row["partition"], row["text"]) for row in listed["rejects"]],
+                         [(1, "not JSON")])
+        self.assertEqual(listed["from_offsets"]["1"], 0)
         alone = sum(json.loads(line)["total"] > 2 for line in orders.lines) + 2
         status = self.running(lambda status: status["records_applied"] == alone
                               and status["operators"][0]["closed"] > 0

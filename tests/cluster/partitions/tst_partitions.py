@@ -178,6 +178,7 @@ class PartitionsTest(PartitionedTest):
         self.feed(orders)
         self.running(lambda status: status["dead_letters"] == 1)
         self.assertIn("key poison", self.machines[0].call("deadletter", "--partition", 0).stdout)
+        self.assertRegex(self.machines[0].call("deadletter").stdout, "^partition 0: .*key poison")
 
     def test_status_begins_with_the_partitions_that_are_down(self):
         orders = NatsOrders(self, inputs=1)
