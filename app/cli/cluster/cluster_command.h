@@ -32,6 +32,7 @@ struct InitFlags {
     bool ignoreRefusals = false;
     bool acceptsRepeats = false;
     bool resinks = false;
+    bool hasWatchedSinks = false;  // for a job that still writes them
     std::function<std::string()> configFile;
 
     bool hasSettings() const { return !settings.empty() || !sql.empty() || !configFile().empty(); }

@@ -47,14 +47,16 @@ Status printRestorePlan(const RestorePlan& plan)
     return Error{Errc::kIo, "write the plan: standard output is closed or full"};
 }
 
-Result<SinkRestore> examineRestore(const InitFlags& flags, const EngineHostOptions& engine)
+Result<SinkRestore> examineRestore(const InitFlags& flags, const EngineHostOptions& engine,
+                                   bool expectsStoppedJob)
 {
     FS_TRY(const RunWords words, runWordsOf(flags.roster.settings));
     FS_TRY(std::vector<std::string> sources, sourceUrisOf(words));
     return SinkRestore::examine({flags.saved,
                                  sinkSettingsOf(engine).sinks,
                                  std::move(sources),
-                                 {flags.acceptsRepeats, flags.resinks}});
+                                 {flags.acceptsRepeats, flags.resinks},
+                                 expectsStoppedJob});
 }
 
 // A backup does not have the addresses of the job's servers.
@@ -63,6 +65,7 @@ Result<SinkRestore> examineRunRestore(const RestoreFlags& flags)
     SinkRestore::Request request;
     FS_TRY(request.job, openRunBackup(flags.job.from));
     request.consent = {flags.job.acceptsRepeats, flags.job.resinks};
+    request.expectsStoppedJob = !flags.dryRun;
     if (flags.job.sql.empty()) return SinkRestore::examine(request);
     RunWords words;
     words.sqlFile = flags.job.sql;
@@ -154,7 +157,7 @@ Status restoreFirstMachine(RestoreFlags& flags)
 
 Status checkSinksContinue(const InitFlags& flags, const EngineHostOptions& engine)
 {
-    FS_TRY(const SinkRestore sinks, examineRestore(flags, engine));
+    FS_TRY(const SinkRestore sinks, examineRestore(flags, engine, true));
     if (sinks.plan().sinks.blocking.empty()) return {};
     for (const std::string& phrase : sinks.plan().describe())
         say("plan: " + phrase, Tone::kWarning);
@@ -183,6 +186,7 @@ Status restoreLocalCluster(RestoreFlags& flags)
         if (flags.dryRun) return previewRestore(job, engine);
         return flags.keepsFailing ? Status{} : checkSinksContinue(job, engine);
     };
+    flags.job.hasWatchedSinks = !flags.keepsFailing;
     if (flags.dryRun) return previewLocalCluster(flags);
     if (!flags.hasData) flags.data = kDefaultClusterFolder;
     return clusterUp(flags);
@@ -267,7 +271,7 @@ Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags)
 
 Status previewRestore(const InitFlags& flags, const EngineHostOptions& engine)
 {
-    FS_TRY(const SinkRestore sinks, examineRestore(flags, engine));
+    FS_TRY(const SinkRestore sinks, examineRestore(flags, engine, false));
     RestorePlan plan = sinks.plan();
     if (flags.saved->partitions != flags.roster.partitions)
         plan.notes.emplace_back(
@@ -282,7 +286,7 @@ Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions&
     FS_TRY_STATUS(checkEmptyFolder(flags.folder.path, "--data"));
     FS_TRY_STATUS(checkSameSource(flags.saved->folders.front(), engine)
                       .during("cannot restore " + flags.from));
-    FS_TRY(SinkRestore sinks, examineRestore(flags, engine));
+    FS_TRY(SinkRestore sinks, examineRestore(flags, engine, true));
     FS_TRY(const std::shared_ptr<SavedJob> job, sinks.jobToRestore());
     const Status copied = copySavedRun(*job, flags.folder.path);
     Result<Roster> roster =
@@ -313,7 +317,7 @@ Result<Roster> continueSavedJob(const InitFlags& flags, const EngineHostOptions&
     const auto warn = [](LogLevel /*level*/, std::string_view text) { say(text, Tone::kWarning); };
     const std::string step =
         takesOver ? "cannot take over the data directory" : "cannot restore " + flags.from;
-    FS_TRY(SinkRestore sinks, examineRestore(flags, engine).during(step));
+    FS_TRY(SinkRestore sinks, examineRestore(flags, engine, !flags.hasWatchedSinks).during(step));
     FS_TRY(const std::shared_ptr<SavedJob> job, sinks.jobToRestore().during(step));
     const auto rewind = [&sinks] { return sinks.rewindTables(); };
     FS_TRY_STATUS(seedCluster(*job, words, flags.roster, warn, {}, rewind).during(step));

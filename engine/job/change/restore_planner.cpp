@@ -55,10 +55,10 @@ std::string repetitionIn(const RestoreFacts::Sink& sink)
 std::string convergenceOf(const RestoreFacts::Sink& sink)
 {
     const std::string rewind =
-        sink.retracts ? "its values are rewound now, so the old job must have stopped; " : "";
+        sink.retracts ? "the restore rewinds its values, so the old job must have stopped; " : "";
     return rewind
-           + "no row is deleted, not even one of a later query, and the job writes the newer rows "
-             "again by their keys";
+           + "no row is deleted, even if a later version of the job wrote it, and the job writes the "
+             "newer rows again by their keys";
 }
 
 void planRenumbering(const RestoreFacts& facts, RestorePlan& plan)

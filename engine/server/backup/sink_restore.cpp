@@ -18,9 +18,12 @@
 #include "engine/server/partition/partition_copies.h"
 
 #include <algorithm>
+#include <thread>
 
 namespace foreshard {
 namespace {
+
+constexpr Nanos kWatchSinksFor = 2s;
 
 Result<RestoreFacts::Sink> examineSink(const SavedJob& job, const StreamSchema& schema,
                                        const sql::Plan& plan, const SinkUri& uri)
@@ -40,6 +43,21 @@ Result<RestoreFacts::Sink> examineSink(const SavedJob& job, const StreamSchema& 
         sink.parts.push_back(*part);
     }
     return sink;
+}
+
+// A restored job would take the sinks over from a running one, and both would then fail.
+Status checkNoWriter(const SavedJob& job, const StreamSchema& schema, const sql::Plan& plan,
+                     const std::vector<RestoreFacts::Sink>& sinks)
+{
+    std::this_thread::sleep_for(kWatchSinksFor);
+    for (const RestoreFacts::Sink& before : sinks) {
+        FS_TRY(const RestoreFacts::Sink now, examineSink(job, schema, plan, before.uri));
+        if (!std::ranges::equal(before.parts, now.parts, {}, &SinkContent::frames,
+                                &SinkContent::frames))
+            return Error{Errc::kBusy, "a running job is writing to sink " + before.uri.uri}
+                .withAdvice("stop the old job first; nothing was restored");
+    }
+    return {};
 }
 
 // Empty also if the sink is not ahead of the directory.
@@ -98,6 +116,8 @@ Result<SinkRestore> SinkRestore::examine(const Request& request)
         notes.push_back(error.message);
     }
     restore.plan_ = planRestore(facts, request.consent);
+    if (request.expectsStoppedJob && restore.plan_.sinks.continued.size() < facts.sinks.size())
+        FS_TRY_STATUS(checkNoWriter(job, schema, plan, facts.sinks));
     for (const SinkUri& table : restore.plan_.sinks.filled) {
         FS_TRY(const SinkOutput rows, sinkOutputOf(schema, table.output));
         FS_TRY(const std::string deletions,

@@ -14,6 +14,8 @@ public:
         std::vector<SinkUri> sinks;
         std::vector<std::string> sources;  // with their secrets
         RestoreConsent consent = {};
+        // kBusy if a sink that is ahead still advances. Takes seconds, and misses an idle job.
+        bool expectsStoppedJob = false;
     };
 
     // Changes nothing.

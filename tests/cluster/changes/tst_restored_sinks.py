@@ -4,9 +4,13 @@ import json
 import os
 import shutil
 import sqlite3
+import subprocess
+import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from partitioned import NatsOrders, PartitionedTest
+from program import PROGRAM
 
 
 class RestoredSinks(PartitionedTest):
@@ -58,6 +62,24 @@ class RestoredSinks(PartitionedTest):
         self.call("sink", "--verify", "lines.jsonl")
         self.call("verify", "--data", "third")
 
+    def test_nothing_is_restored_while_the_old_job_writes(self):
+        self.orders.send(1)
+        engine = subprocess.Popen([PROGRAM, "run", "--sql", "job.sql", "--data", "first",
+                                   "--predictor", "off"], cwd=self.folder)
+        self.addCleanup(engine.wait)
+        self.addCleanup(engine.kill)
+        self.wait_for(lambda: self.counted() == 51)
+        for cluster in [], ["--partitions", 1]:
+            with ThreadPoolExecutor() as pool:
+                restore = pool.submit(self.call, "restore", "--from", "backup", "--data", "second",
+                                      "--sql", "job.sql", "--accept-repeats", *cluster, code=5)
+                while not restore.done():
+                    self.orders.send(1)
+                    time.sleep(0.05)
+            self.assertIn("a running job is writing to sink", restore.result().stderr)
+            self.assertFalse((self.folder / "second").exists())
+        self.wait_for(lambda: self.counted() == len(self.orders.lines))
+
     def test_without_the_flag_no_row_repeats(self):
         self.assertIn("cannot start yet", self.restore("second").stderr)
         self.assertIn("resink", self.run_over(5, "second", code=3).stderr)
@@ -97,7 +119,7 @@ class RestoredSinks(PartitionedTest):
         self.call("backup", "--data", "files", "--to", "backup")
         self.append("in.jsonl", *self.orders.lines[30:])
         self.run_over(0, "files")
-        self.assertIn("are rewound now", self.restore("second", "--dry-run").stdout)
+        self.assertIn("restore rewinds", self.restore("second", "--dry-run").stdout)
 
         os.truncate(self.folder / "in.jsonl", 0)
         self.append("in.jsonl", *reversed(self.orders.lines))
