@@ -327,7 +327,12 @@ bool isBeingChanged(const ClusterSnapshot& status)
         const bool isOpen = one.kind == MilestoneKind::kSavepoint
                                 ? status.job.task.state == JobTaskState::kRunning
                                 : one.kind == MilestoneKind::kDeployment && one.endedMs == 0;
-        return isOpen && isRecent(one.wallMs);
+        const auto failsSince = [&one](const Milestone& other) {
+            return other.kind == MilestoneKind::kWorkerFailure && other.endedMs == 0
+                   && other.detectedMs >= one.wallMs;
+        };
+        return isOpen && isRecent(one.wallMs)
+               && std::ranges::none_of(status.milestones, failsSince);
     });
 }
 

@@ -15,7 +15,7 @@ using Symptoms = std::vector<Symptom>;
 Symptoms faultsOf(const ClusterSnapshot& status);
 // What makes results wait or incomplete, or a later failure worse.
 Symptoms risksOf(const ClusterSnapshot& status, const FlowTrend& trend);
-// A deployment restarts every shard, which is no fault unless it takes long.
+// A deployment restarts every shard, which is no fault unless it takes long or a worker fails.
 bool isBeingChanged(const ClusterSnapshot& status);
 
 }  // namespace foreshard

@@ -117,6 +117,22 @@ private Q_SLOTS:
                  "the sink fails: too long (sink postgres:host=db)");
     }
 
+    void deployment_isNoFault_untilItsWorkerFails()
+    {
+        ClusterSnapshot status = runningJob();
+        status.milestones = {{MilestoneKind::kDeployment, status.wallMs}};
+        status.partitions = {{.state = PartitionState::kStarting}};
+        const auto summary = [&status] {
+            return diagnosisAfter(20, status, [](int) { return 0; }).summary;
+        };
+        QCOMPARE(summary(), "Being changed");
+
+        status.partitions = {{.state = PartitionState::kFailing, .problem = "in.csv has changed"}};
+        status.milestones.push_back({MilestoneKind::kWorkerFailure, status.wallMs, status.wallMs});
+
+        QCOMPARE(summary(), "Stalled: partition 0 is failing: in.csv has changed");
+    }
+
     void workerFailure_betweenTwoDiagnoses_isAnAlert()
     {
         ClusterSnapshot status = runningJob();
