@@ -1,7 +1,9 @@
 """`start`, `deploy`, `status`, `backup`, `restore` and `stop`, and their older spellings."""
 import json
+import os
 import subprocess
 import unittest
+from unittest import mock
 
 from postgres_source import logical_server
 from program import PROGRAM, ProgramTest
@@ -73,6 +75,21 @@ class FiveSteps(ProgramTest):
         (self.folder / "away").rename(self.folder / "orders.csv")
         self.call("start")
         self.await_total(25)
+
+    def test_a_start_without_a_variable_of_the_job_fails_at_once(self):
+        (self.folder / "job.sql").write_text(JOB.replace("orders.csv", "${INPUT}"))
+        with mock.patch.dict(os.environ, INPUT="orders.csv"):
+            self.call("start", "--sql", "job.sql", "--machines", 1)
+            self.append("orders.csv", "bob")
+            self.wait_for(lambda: "partition 0: offset 2, line 3: too-few-fields: bob"
+                          in self.call("rejects", code=None).stdout)
+        self.call("stop")
+        refused = self.call("start", code=1).stderr
+        self.assertIn("the environment variable INPUT is not set", refused)
+        self.assertNotIn("--timeout", refused)
+        with mock.patch.dict(os.environ, INPUT="orders.csv"):
+            self.call("start")
+            self.await_total(20)
 
     def test_both_spellings_work_and_a_refusal_has_its_code_and_values(self):
         self.call("start", "--sql", "job.sql", "--machines", 1, "--partitions", 2)

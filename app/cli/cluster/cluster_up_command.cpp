@@ -119,6 +119,17 @@ Status checkResumable(const UpFlags& flags, const LocalFolder& folder,
     return refusal("a different job or different settings", "--sql and --config");
 }
 
+// The machines inherit this process's environment. If the stored job is invalid here, as without
+// the variable for its password, a worker that reports the same error will never start.
+bool isInvalidHere(const Roster& roster, const std::string& problem)
+{
+    const Result<RunWords> words = runWordsOf(roster.settings);
+    if (roster.awaitsJob || !words.ok()) return false;
+    const auto options = partitionedJobOptions(*words, roster);
+    return !options.ok() && options.error().code == Errc::kInvalid
+           && problem.find(options.error().message) != std::string::npos;
+}
+
 std::string quotedForShell(const std::string& word)
 {
     constexpr std::string_view kPlainCharacters =
@@ -274,7 +285,7 @@ Status clusterUp(UpFlags& flags)
     if (!inUse) {
         FS_TRY(fresh, planLocalCluster(flags, folder));
     }
-    const LocalControls controls = localControlsOf(flags);
+    LocalControls controls = localControlsOf(flags);
     FS_TRY(const std::shared_ptr<void> lock, folder.lock(controls));
     FS_TRY(const std::optional<StoredLocalCluster> stored, folder.read());
     if (stored && !flags.job.from.empty())
@@ -282,6 +293,7 @@ Status clusterUp(UpFlags& flags)
             .withAdvice("restore into a new folder with --data, once that cluster has stopped");
     if (stored) {
         FS_TRY_STATUS(checkResumable(flags, folder, *stored));
+        controls.isPermanent = std::bind_front(isInvalidHere, stored->roster);
     } else if (!fresh) {
         FS_TRY(fresh, planLocalCluster(flags, folder));
     }

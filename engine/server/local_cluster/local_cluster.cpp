@@ -156,6 +156,19 @@ private:
         return {};
     }
 
+    Status noteProblem(const std::string& problem)
+    {
+        if (std::exchange(warned_, true)) return {};
+        if (!controls_.keepsFailing && controls_.isPermanent && controls_.isPermanent(problem))
+            return Error{Errc::kUnavailable, problem}.during("the cluster did not start");
+        controls_.warn(problem);
+        if (!controls_.keepsFailing)
+            controls_.warn(
+                "waiting until --timeout for the job to recover: Ctrl-C cancels the "
+                "start, and --keep-failing would leave the cluster running");
+        return {};
+    }
+
     Status checkStatus(std::uint32_t index)
     {
         const LocalService asked = folder_.machineService(index);
@@ -166,8 +179,7 @@ private:
             return Launcher::waitingFor(asked, "no leader responds through " + asked.name);
         if (const auto obstacle = startObstacle(*snapshot, members_)) {
             spreadBy_.reset();
-            if (obstacle->isProblem && !std::exchange(warned_, true))
-                controls_.warn(obstacle->text);
+            if (obstacle->isProblem) FS_TRY_STATUS(noteProblem(obstacle->text));
             if (obstacle->isProblem && controls_.keepsFailing) return {};
             for (const std::uint32_t other : indexes_)
                 if (LocalFolder::machineName(other) == obstacle->machine)

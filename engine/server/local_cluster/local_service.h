@@ -20,6 +20,8 @@ struct LocalControls {
     bool keepsFailing = false;        // a failing partition does not fail the start
     std::string httpListen = {};      // for the first machine
     bool servesSql = false;           // the first machine has a PostgreSQL port even with a job
+    // Whether a partition's problem would remain however long the start waited. May be empty.
+    std::function<bool(const std::string&)> isPermanent = {};
 };
 
 struct LocalService {
