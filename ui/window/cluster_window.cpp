@@ -6,6 +6,7 @@
 #include "ui/theme/icons.h"
 #include "ui/tree/welcome_page.h"
 #include "ui/widgets/change_dialog.h"
+#include "ui/widgets/handbook.h"
 #include "ui/window/status/status_message_bar.h"
 
 #include <QCloseEvent>
@@ -123,6 +124,8 @@ void ClusterWindow::addKeys()
     });
     on(Qt::CTRL | Qt::Key_O, [this] { tree_->setFocus(); });
     addQuitKey(*welcome_);
+    connect(new QShortcut(QKeySequence::HelpContents, welcome_), &QShortcut::activated, this,
+            [this] { (new Handbook(theme_, this))->show(); });
 }
 
 void ClusterWindow::setEntries(std::vector<TreeEntry> entries)

@@ -7,6 +7,7 @@
 #include "engine/server/machine/token.h"
 #include "tests/app/console/console_rig.h"
 #include "ui/cluster/machine_rows.h"
+#include "ui/widgets/handbook.h"
 #include "ui/window/command_palette.h"
 #include "ui/workbench/workbench.h"
 
@@ -97,6 +98,15 @@ class ConsoleTreeTest : public QObject {
     Q_OBJECT
 
 private Q_SLOTS:
+    void helpKey_onTheWelcomePage_opensTheHandbook()
+    {
+        ConsoleRig rig;
+        rig.window().activateWindow();
+        QVERIFY(QTest::qWaitForWindowActive(&rig.window()));
+        QTest::keyClick(&rig.window(), Qt::Key_F1);
+        QVERIFY(rig.window().findChild<ui::Handbook*>() != nullptr);
+    }
+
     void savedConnection_isListedEditedAndRemoved()
     {
         ConsoleRig rig;
