@@ -15,7 +15,7 @@ from java_client import unique_name
 from jvm import write_properties
 from kafka_cluster import KafkaCluster
 from order_job import RECOVERY_SECONDS_MAX, OrderJobTest
-from program import ROOT, ProgramTest
+from program import PROGRAM, ROOT, ProgramTest
 from sinks import SinkTest
 
 GUIDE = ROOT / "docs/reference/connectors/kafka_source.md"
@@ -119,6 +119,18 @@ class Logins(ProgramTest):
 
     def test_wrong_password_is_refused(self):
         self.assert_refused(sasl_login() | {"sasl.password": PASSWORD + "2"}, "invalid credentials")
+
+    def test_a_login_without_a_sasl_protocol_is_explained(self):
+        write_properties(self.folder / "login", sasl_login(protocol="PLAINTEXT"))
+        query = f"""CREATE TABLE a (n BIGINT) WITH (connector = 'kafka', topic = '{self.input}',
+            brokers = '{self.kafka.address_for("SASL_PLAINTEXT")}', settings = 'login');
+            SELECT count(*) FROM a"""
+        with open(self.folder / "log", "w") as log:
+            engine = subprocess.Popen([PROGRAM, "run", "--data", "data", "--predictor", "off",
+                                       "--query", query], cwd=self.folder, stderr=log)
+        self.addCleanup(engine.wait)
+        self.addCleanup(engine.kill)
+        self.wait_for(lambda: "sent only if security.protocol is sasl_ssl" in self.read("log"))
 
     def test_untrusted_broker_is_refused(self):
         other = self.kafka.certificates / "client.crt"

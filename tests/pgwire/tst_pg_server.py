@@ -110,7 +110,12 @@ class Server(ServingTest):
     def test_unusable_options_are_refused_before_the_job_starts(self):
         self.append("users", "ann:x", "hunter2")
         here = ("--pg-listen", f"127.0.0.1:{self.port}")
+        self.certificate()
+        (self.folder / "key.pem").rename(self.folder / "other.pem")
+        certificate = (*here, *self.certificate()[:2])
         for flags, advice in ((("--pg-listen", "5433"), "invalid address"),
+                              ((*certificate, "--pg-key", "other.pem"), "does not belong"),
+                              ((*certificate, "--pg-key", "users"), "unencrypted PEM"),
                               ((*here, "--pg-users", "users"), "line 2: the name or password"),
                               ((*here, "--pg-cert", "users", "--pg-key", "users"), "PEM")):
             self.assertIn(advice, self.finish("--query", JOB, *flags, code=2).stderr)

@@ -111,8 +111,22 @@ Status checkPublished(Session& session, const std::string& name, const DatabaseT
     for (const Session::Row& row : found)
         missing.erase(row.at(0));
     if (missing.empty()) return {};
-    return Error{Errc::kInvalid, printable(table.name + " cannot be read: publication " + name)
-                                     + " does not exist, or omits some of its changes"}
+    FS_TRY(const auto listed, session.rows(R"(
+        SELECT t.relid FROM pg_publication p
+            LEFT JOIN LATERAL pg_get_publication_tables(pubname::text) t ON true WHERE pubname = )"
+                                           + sqlQuoted(name, '\'')));
+    const auto refusal = [&](const char* cause) {
+        return Error{Errc::kInvalid,
+                     printable(table.name + " cannot be read: publication " + name) + cause};
+    };
+    if (listed.empty())
+        return refusal(" does not exist")
+            .withAdvice("create it, or correct the option publication");
+    const auto isMissing = [&](const Session::Row& row) { return missing.contains(row.at(0)); };
+    if (table.parts.size() == 1 && std::ranges::none_of(listed, isMissing))
+        return refusal(" does not list the table")
+            .withAdvice("add it, or its partitioned table, with ALTER PUBLICATION ... ADD TABLE");
+    return refusal(" omits some of its changes")
         .withAdvice(
             "publish all its operations and rows; publish a partitioned table "
             "with publish_via_partition_root, and do not also read its partitions");

@@ -155,7 +155,7 @@ Result<StoredVersion> VersionLog::rollbackTarget(std::uint32_t number) const
     }
     if (target != nullptr) return *target;
     return Error{Errc::kNotFound, "the job has no version " + std::to_string(number)}.withAdvice(
-        "choose one from the list of versions");
+        "choose one that `ctl job versions` lists");
 }
 
 const StoredVersion* VersionLog::oldestExpired(std::uint32_t after) const

@@ -88,11 +88,15 @@ Result<TlsContext> loadTls(const std::string& certificate, const std::string& ke
                      "--pg-cert " + certificate + ": cannot read a certificate: pass a PEM file"};
     // OpenSSL would otherwise ask the terminal for a passphrase.
     SSL_CTX_set_default_passwd_cb(context.get(), [](char*, int, int, void*) { return 0; });
-    if (SSL_CTX_use_PrivateKey_file(context.get(), key.c_str(), SSL_FILETYPE_PEM) != 1
-        || SSL_CTX_check_private_key(context.get()) != 1)
+    const bool isLoaded =
+        SSL_CTX_use_PrivateKey_file(context.get(), key.c_str(), SSL_FILETYPE_PEM) == 1;
+    if (!isLoaded && ERR_GET_LIB(ERR_peek_last_error()) != ERR_LIB_X509)
         return Error{Errc::kInvalid,
                      "--pg-key " + key
                          + ": cannot read the certificate's key: pass an unencrypted PEM file"};
+    if (!isLoaded || SSL_CTX_check_private_key(context.get()) != 1)
+        return Error{Errc::kInvalid, "--pg-key " + key + " does not belong to " + certificate}
+            .withAdvice("pass the key with which the certificate was requested");
     SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
     SSL_CTX_set_num_tickets(context.get(), 0);
     return context;

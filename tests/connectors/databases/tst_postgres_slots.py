@@ -220,6 +220,8 @@ class Slots(PostgresSourceTest):
         self.assert_refused("let their owner create a publication")
         self.define(self.query, options=login + ", publication = 'mine'")
         self.assert_refused("omits some of its changes")
+        self.sql("ALTER PUBLICATION mine DROP TABLE t")
+        self.assert_refused("publication mine does not list the table")
         self.sql("ALTER PUBLICATION mine SET TABLE t; ALTER TABLE t ENABLE ROW LEVEL SECURITY")
         self.assert_refused("row-level security")
         self.sql("ALTER USER reader BYPASSRLS; CREATE PUBLICATION reports")

@@ -212,7 +212,7 @@ Error KafkaAdmin::silence(const std::string& who, rd_kafka_resp_err_t error)
                                     + client_->loginAdvice()};
     return {Errc::kUnavailable,
             who + " is not responding: " + (cause_ ? cause_->message : rd_kafka_err2str(error))
-                + ": waiting"};
+                + client_->loginAdvice() + ": waiting"};
 }
 
 void KafkaAdmin::commit(const Bytes& cursor, bool last)

@@ -182,7 +182,11 @@ std::optional<Error> KafkaClient::takeTrouble()
 std::string KafkaClient::loginAdvice() const
 {
     const rd_kafka_conf_t* const conf = rd_kafka_conf(client_);
-    if (!effectiveSetting(conf, "security.protocol").starts_with("sasl")) return {};
+    if (!effectiveSetting(conf, "security.protocol").starts_with("sasl"))
+        return effectiveSetting(conf, "sasl.username").empty()
+                   ? ""
+                   : "; the user and password are sent only if security.protocol is sasl_ssl or "
+                     "sasl_plaintext";
     const std::string mechanism = effectiveSetting(conf, "sasl.mechanisms");
     for (const Kafka4Login& login : kKafka4Logins) {
         if (!mechanism.starts_with(login.mechanism) || rd_kafka_version() >= login.fixedIn)

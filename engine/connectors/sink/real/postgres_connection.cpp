@@ -93,7 +93,7 @@ bool mayLogInLater(const PGconn* connection)
 Error serverAway(const PGconn* connection)
 {
     return Error{Errc::kUnavailable, fullReasonOf(connection)}.withAdvice(
-        "check that PostgreSQL is running there, accepts writes, and supports sslmode=");
+        "check that PostgreSQL is running there, accepts writes, and supports the sslmode");
 }
 
 class PostgresConnection final : public SqlConnection {
