@@ -11,6 +11,7 @@
 #include "engine/job/directory/sink_binding.h"
 #include "engine/job/generation/saved_partition.h"
 #include "engine/job/migration/migration.h"
+#include "engine/server/backup/backup_checksums.h"
 #include "engine/server/machine/checkpoint_upload.h"
 #include "engine/server/machine/take_over.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
@@ -24,7 +25,7 @@ namespace foreshard {
 namespace {
 
 constexpr char kManifestMagic[] = "foreshard-backup";
-constexpr std::uint32_t kBackupVersion = 1;
+constexpr std::uint32_t kBackupVersion = 2;
 constexpr std::uint64_t kEmbeddedId = 1;
 constexpr char kEmbeddedFolder[] = "repository";
 
@@ -93,6 +94,25 @@ Result<SavedJob> openStoppedRun(const std::string& path)
     return job;
 }
 
+Status writeManifest(Disk& disk, const DataDirectory& folder, std::uint32_t partitions,
+                     std::uint64_t sinkStream)
+{
+    FS_TRY(const std::string files, listBackupFiles(folder));
+    return disk.writeWhole(folder.at(kBackupManifest),
+                           std::string(kManifestMagic) + ' ' + std::to_string(kBackupVersion) + ' '
+                               + std::to_string(partitions) + ' ' + std::to_string(sinkStream)
+                               + '\n' + files);
+}
+
+// Exactly what writeBackup() leaves when its process is killed.
+bool isInterruptedBackup(Disk& disk, const DataDirectory& folder)
+{
+    Result<std::vector<std::string>> rest = disk.list(folder.path());
+    if (!rest.ok() || std::erase(*rest, "LOCK") == 0) return false;
+    std::erase(*rest, "partitions");
+    return rest->empty() && disk.lock(folder.lock()).ok();
+}
+
 }  // namespace
 
 DataDirectory backupPartition(const std::string& path, std::uint32_t partition)
@@ -115,9 +135,12 @@ Result<SavedJob> SavedJob::open(const std::string& path)
         return Error{Errc::kUnsupported, file + " is from a newer version: upgrade foreshard"};
     if (!in || magic != kManifestMagic || job.partitions > PartitionShare::kCountMax)
         return Error{Errc::kCorrupt, file + " is damaged: use another copy of the backup"};
-    for (std::uint32_t i = 0; i == 0 || i < job.partitions; ++i) {
+    for (std::uint32_t i = 0; i == 0 || i < job.partitions; ++i)
         FS_TRY_STATUS(checkPartsOfBackup(job.folders.emplace_back(backupPartition(path, i))));
-        FS_TRY(job.disks.emplace_back(), diskFor(job.folders.back()));
+    if (version > 1)
+        FS_TRY_STATUS(checkBackupFiles(path, {std::istreambuf_iterator<char>(in), {}}));
+    for (const DataDirectory& folder : job.folders) {
+        FS_TRY(job.disks.emplace_back(), diskFor(folder));
     }
     return job;
 }
@@ -141,20 +164,18 @@ Status checkEmptyFolder(const std::string& path, const std::string& flag)
 Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint64_t sinkStream,
                    const std::function<Status()>& fill)
 {
-    FS_TRY_STATUS(checkEmptyFolder(path, "--to"));
     const DataDirectory folder = path;
     PosixDisk disk;
+    const bool isRetry = isInterruptedBackup(disk, folder);
+    if (!isRetry) FS_TRY_STATUS(checkEmptyFolder(path, "--to"));
     disk.keepPrivate(path);
     FS_TRY_STATUS(disk.createDirectories(path));
     FS_TRY(const std::shared_ptr<void> lock, disk.lock(folder.lock()).during("--to"));
+    if (isRetry) FS_TRY_STATUS(removeTree(folder.at("partitions")));
     Status status = fill();
     for (std::uint32_t i = 0; status.ok() && (i == 0 || i < partitions); ++i)
         status = checkRestorable(backupPartition(path, i));
-    if (status.ok())
-        status = disk.writeWhole(folder.at(kBackupManifest),
-                                 std::string(kManifestMagic) + ' ' + std::to_string(kBackupVersion)
-                                     + ' ' + std::to_string(partitions) + ' '
-                                     + std::to_string(sinkStream) + '\n');
+    if (status.ok()) status = writeManifest(disk, folder, partitions, sinkStream);
     if (!status.ok()) static_cast<void>(removeTree(folder.at("partitions")));
     FS_TRY_STATUS(disk.remove(folder.lock()));
     return status;
@@ -166,12 +187,7 @@ Status removeInterruptedBackups(const std::string& parent)
     FS_TRY(const std::vector<std::string> names, disk.list(parent));
     for (const std::string& name : names) {
         const DataDirectory folder = DataDirectory(parent).at(name);
-        // Exactly what writeBackup() leaves when its process is killed.
-        Result<std::vector<std::string>> rest = disk.list(folder.path());
-        if (!rest.ok() || std::erase(*rest, "LOCK") == 0) continue;
-        std::erase(*rest, "partitions");
-        if (rest->empty() && disk.lock(folder.lock()).ok())
-            FS_TRY_STATUS(removeTree(folder.path()));
+        if (isInterruptedBackup(disk, folder)) FS_TRY_STATUS(removeTree(folder.path()));
     }
     return {};
 }

@@ -25,7 +25,7 @@ struct SavedJob {
 };
 
 // Lets `fill` write the partitions, checks them, and completes the backup. A failure removes it.
-// kInvalid: `path` is not empty.
+// kInvalid: `path` is not empty, except for the remains of an interrupted backup.
 Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint64_t sinkStream,
                    const std::function<Status()>& fill);
 // Deletes the folders in `parent` whose writeBackup() was killed.
