@@ -83,6 +83,7 @@ class FiveSteps(ProgramTest):
             self.append("orders.csv", "bob")
             self.wait_for(lambda: "partition 0: offset 2, line 3: too-few-fields: bob"
                           in self.call("rejects", code=None).stdout)
+        self.assertNotIn("stopping", self.call("backup", "--to", "b", "--stop", code=2).stderr)
         self.call("stop")
         refused = self.call("start", code=1).stderr
         self.assertIn("the environment variable INPUT is not set", refused)
@@ -90,6 +91,30 @@ class FiveSteps(ProgramTest):
         with mock.patch.dict(os.environ, INPUT="orders.csv"):
             self.call("start")
             self.await_total(20)
+
+    def test_a_backup_with_any_damaged_file_is_refused(self):
+        self.call("start", "--sql", "job.sql", "--machines", 1, "--partitions", 2)
+        self.await_total(20)
+        backup = self.folder / "b"
+        (backup / "partitions/7").mkdir(parents=True)  # of a backup that was killed
+        (backup / "LOCK").touch()
+        self.call("backup", "--to", "b", "--stop")
+        self.assertFalse((backup / "partitions/7").exists())
+        self.call("cluster", "resume")
+        self.append("orders.csv", "ann,5")
+        self.await_total(25)
+        self.call("stop")
+        self.assertIn("`foreshard start", self.call("results", code=1).stderr)
+        restore = ("restore", "--from", "b", "--data", "r", "--machines", 1)
+        for file in [backup / "BACKUP", *backup.glob("partitions/1/*/**/*.seg")]:
+            whole = file.read_bytes()
+            for damaged in whole[:-1], whole[:len(whole) // 2], whole[:-9] + b"damaged!\n":
+                file.write_bytes(damaged)
+                self.assertIn(str(file), self.call(*restore, code=4).stderr)
+            file.write_bytes(whole)
+        self.assertFalse((self.folder / "r").exists())
+        self.call(*restore)
+        self.await_total(25, "--data", "r")
 
     def test_both_spellings_work_and_a_refusal_has_its_code_and_values(self):
         self.call("start", "--sql", "job.sql", "--machines", 1, "--partitions", 2)

@@ -147,9 +147,11 @@ void addClusterBackupCommands(CLI::App& cluster, int& exitCode)
     CLI::App& backup = *cluster.add_subcommand("backup", olderSpellingOf("foreshard backup"));
     CLI::App& resume =
         *cluster.add_subcommand("resume", "read the sources again after `backup --stop`");
+    flags->data = kDefaultClusterFolder;
     for (CLI::App* const command : {&backup, &resume})
-        addOption(*command, "--data DIR", flags->data, "data directory of this machine")
-            ->required();
+        addOption(*command, "--data DIR", flags->data,
+                  "folder of a local cluster, or data directory of a machine (default: "
+                  "foreshard-cluster)");
     addBackupOptions(backup, *flags);
     addWork(backup, flags, exitCode, backUpTheCluster);
     addWork(resume, flags, exitCode, resumeTheCluster);

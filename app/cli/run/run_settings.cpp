@@ -37,6 +37,15 @@ Bytes compressedPlan(const std::string& plan)
     return ZSTD_isError(size) != 0 ? plan : frame.substr(0, size);
 }
 
+bool hasStoppedBroker(const std::string& path)
+{
+    const LocalFolder cluster{absoluteFolder(path)};
+    std::error_code unknown;
+    if (!std::filesystem::exists(cluster.brokerConfig(), unknown)) return false;
+    const auto process = cluster.brokerService().runningProcess();
+    return process.ok() && !*process;
+}
+
 // A damaged plan is returned as it is, for decodePlan() to report.
 std::string planOfText(BytesView hex)
 {
@@ -157,8 +166,11 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, Partit
                      "number from 0 to "
                          + std::to_string(count - 1)};
     FS_TRY(const RunWords words, runWordsOf(here->roster.settings));
-    FS_TRY(std::vector<PartitionCopy> copies,
-           copyPartitions(folder, *here, words, partition, reading));
+    auto found = copyPartitions(folder, *here, words, partition, reading);
+    if (!found.ok() && found.error().code == Errc::kUnavailable && hasStoppedBroker(path))
+        return Error{Errc::kUnavailable, "the cluster in " + path + " is stopped, with its broker"}
+            .withAdvice("start it with `foreshard start --data " + path + '`');
+    FS_TRY(std::vector<PartitionCopy> copies, std::move(found));
     PosixDisk disk;
     std::erase_if(copies, [&disk](const auto& copy) { return tookNoStream(disk, copy.path); });
     if (!copies.empty()) return copies;

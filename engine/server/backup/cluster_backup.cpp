@@ -170,9 +170,13 @@ Status backUpState(const ClusterBackup& request)
         return Error{Errc::kReadOnly, "this machine does not have the job's settings"}.withAdvice(
             "run the command on an edge");
     if (roster.replica.empty()) return backUpWithoutBroker(request);
+    // The copy needs the job's variables and files. Without them, the sources must not stop.
+    FS_TRY_STATUS(partitionedJobOptions(request.words, roster));
+    if (request.stops)
+        request.say("stopping the sources: `foreshard cluster resume` starts them again");
     const std::string prefix(request.stops ? kStoppingSavepoint : "backup-");
-    bool asked = false;
-    Status status = repeatAfterCheckpoints(request, [&] {
+    return repeatAfterCheckpoints(request, [&] {
+        bool asked = false;
         const std::string name = prefix + std::to_string(SystemRandom().next() >> 32U);
         Status written = writeBackup(request.to, roster.partitions, outputStreamOf(roster, 0), [&] {
             asked = true;
@@ -183,9 +187,6 @@ Status backUpState(const ClusterBackup& request)
             static_cast<void>(request.ask(jobSavepointCommand(SavepointAction::kRelease, name)));
         return written;
     });
-    if (!status.ok() && asked && request.stops)
-        request.say("the sources may be stopped: `foreshard cluster resume` starts them again");
-    return status;
 }
 
 Status backUpDeployedJob(const ClusterBackup& request)

@@ -255,12 +255,13 @@ private:
     {
         if (isRunning())
             return Error{Errc::kBusy, "another task is running (" + task_.title + ')'}.withAdvice(
-                "wait for it, or cancel it");
+                "wait for it, or cancel it with `ctl job cancel`");
         if (hasNoJob_ && asked.action != JobAction::kDeploy) return noJobYet();
         if (!createsVersion(asked.action)) return {};
         // A failing partition cannot resume.
         if (phase() == JobPhase::kStopped && !hasFailingPartition(port_.view))
-            return Error{Errc::kInvalid, "the job is paused"}.withAdvice("resume it first");
+            return Error{Errc::kInvalid, "the job is paused"}.withAdvice(
+                "resume it first, with `ctl job resume`");
         const JobVersion& current = versions_.current().shown;
         if (asked.fromVersion == current.number) return {};
         return Error{Errc::kStale, "the job has changed meanwhile"}.withAdvice(

@@ -63,7 +63,7 @@ Status Launcher::await(const std::function<Status()>& attempt)
         Status outcome = attempt();
         if (controls_.stopAsked())
             return Error{Errc::kUnavailable, "the start was interrupted"}.withAdvice(
-                "run the command again to resume");
+                "run the command again, or `foreshard start` if the cluster already exists");
         FS_TRY_STATUS(checkRunning(brokers_));
         FS_TRY_STATUS(checkRunning(machines_));
         if (outcome.ok() || outcome.error().code != Errc::kTimeout) return outcome;

@@ -30,7 +30,8 @@ Status expandVariables(std::string& value)
         const std::string_view content = environmentValue(name.c_str());
         if (content.empty())
             return Error{Errc::kInvalid, "the environment variable " + printable(name)
-                                             + " is not set: export it before starting the job"};
+                                             + " is not set: export it for this command, and "
+                                               "before starting the job or its cluster"};
         value.replace(at, name.size() + 3, content);
         at = value.find("${", at + content.size());
     }
