@@ -161,7 +161,8 @@ Status KafkaFeed::step(bool room)
     if (FeedClock::now() >= nextSurvey_) FS_TRY_STATUS(survey());
     rd_kafka_poll(client_->get(), 0);
     if (const std::optional<Error> lost = client_->takeTrouble()) {
-        trouble_ = "a Kafka broker is not responding: " + lost->message + ": waiting";
+        trouble_ = "a Kafka broker is not responding: " + lost->message + client_->loginAdvice()
+                   + ": waiting";
         for (Reading& reading : readings_)
             interrupt(reading);
     }
