@@ -83,7 +83,7 @@ public:
             Changes& changes;
             Entry& entry;
             std::int64_t before = 0;
-            std::optional<std::uint64_t> hash;
+            const std::optional<std::uint64_t>& hash;
             ~Keep() noexcept(false) { changes.endChange(entry, before, hash); }
         } const keep{*this, entry, beginChange(entry), hash};
         change(KeyState(entry.fixed(), entry.rest));

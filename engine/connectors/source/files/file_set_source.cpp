@@ -289,7 +289,9 @@ Result<ParsedBatch> FileSetSource::readFile(Turn turn, std::size_t bytesMax, std
     FS_TRY(ParsedBatch parsed,
            reader->read(mark, bytesMax, recordsMax, now).during(mark.file.path));
     Watch& watch = watches_[turn.number];
-    watch = {parsed.records.empty() ? watch.changedAt : now, reader->source().caughtUp()};
+    if (!parsed.records.empty()) watch.changedAt = now;
+    watch.caughtUp = reader->source().caughtUp();
+    watch.failure.reset();
     if (!watch.caughtUp) {
         if (reader->source().input().placeOf(mark.byte) <= turn.size) round_.push_front(turn);
         hinted_ = true;
