@@ -121,7 +121,7 @@ std::string missingConfirmation(const JobChangePlan& plan, const CtlJobFlags& fl
     if (flags.fromNow)
         return "keep --from-now and add --reprocess, which recomputes only the outputs that cannot "
                "continue";
-    return "confirm that with --reprocess; --from-now applies a changed filter only to new input";
+    return "confirm that with --reprocess; if only a filter changes, --from-now keeps the results";
 }
 
 // The coordinator is replaced at a switch, so the cluster may be silent for a while.

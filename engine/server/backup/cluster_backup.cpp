@@ -173,7 +173,8 @@ Status backUpState(const ClusterBackup& request)
     // The copy needs the job's variables and files. Without them, the sources must not stop.
     FS_TRY_STATUS(partitionedJobOptions(request.words, roster));
     if (request.stops)
-        request.say("stopping the sources: `foreshard cluster resume` starts them again");
+        request.say(
+            "stopping the sources: `foreshard cluster resume` with this --data resumes them");
     const std::string prefix(request.stops ? kStoppingSavepoint : "backup-");
     return repeatAfterCheckpoints(request, [&] {
         bool asked = false;
