@@ -3,6 +3,7 @@
 // several old buckets may meet in one, so their pages get new numbers and lose their indexes. Pure.
 #include "engine/common/base/bytes.h"
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <vector>

@@ -45,9 +45,11 @@ void dropUnusedColumns(Stage& stage)
         stage.steps, [](const Step& step) { return std::holds_alternative<ProjectStep>(step); });
     if (project == stage.steps.end()) return;
     Scalars row;
-    for (Step& step : std::span(stage.steps.begin(), project + 1))
-        for (Scalar& value : expressionsOfStep(step).value_or(std::span<Scalar>()))
+    for (Step& step : std::span(stage.steps.begin(), project + 1)) {
+        const std::span<Scalar> values = expressionsOfStep(step).value_or(std::span<Scalar>());
+        for (Scalar& value : values)
             gatherColumns(value, row);
+    }
     stage.inputs.front().steps.emplace_back(ProjectStep{std::move(row)});
 }
 
