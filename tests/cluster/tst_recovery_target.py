@@ -95,7 +95,9 @@ class RecoveryTarget(PartitionedTest):
         self.running()
 
         for shard, old in before.items():
-            self.assertEqual(new_checkpoint(shard, old["id"])["keys"], 0)
+            # An unchanged state is written at most once more, which `old` may already be.
+            after = old["id"] if old["keys"] > 0 else old["id"] - 1
+            self.assertEqual(new_checkpoint(shard, after)["keys"], 0)
         self.orders.send(1)
         self.assert_results("k,c\n0,501\n")
 

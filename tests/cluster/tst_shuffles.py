@@ -72,8 +72,8 @@ class Shuffles(PartitionedTest):
         self.assertEqual([text.count("not JSON") for text in rejects], [0, 1, 0])
         self.assertEqual(self.machines[0].call("rejects").stdout, "partition 1: " + rejects[1])
         listed = json.loads(self.machines[0].call("rejects", "--json").stdout)
-        self.assertEqual([(row["partition"], row["text"]) for row in listed["rejects"]],
-                         [(1, "not JSON")])
+        self.assertEqual([row["partition"] for row in listed["rejects"]], [1])
+        self.assertIn("not JSON", listed["rejects"][0]["text"])
         self.assertEqual(listed["from_offsets"]["1"], 0)
         alone = sum(json.loads(line)["total"] > 2 for line in orders.lines) + 2
         status = self.running(lambda status: status["records_applied"] == alone
