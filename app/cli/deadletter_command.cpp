@@ -3,8 +3,8 @@
 #include "app/cli/origin.h"
 #include "app/cli/run/run_settings.h"
 #include "app/settings/add_option.h"
-#include "engine/common/env/real/files/posix_disk.h"
 #include "engine/storage/control_log/single_control_log.h"
+#include "engine/common/env/real/files/posix_disk.h"
 
 #include <cstdio>
 #include <memory>

@@ -77,7 +77,11 @@ class SinkTest(ProgramTest):
         def holds():
             self.assertIsNone(self.process.poll(), self.read("said"))
             return (status := self.status()) and condition(status)
-        self.wait_for(holds)
+        try:
+            self.wait_for(holds)
+        except AssertionError as failure:
+            failure.add_note(self.read("said")[-3000:])
+            raise
 
     def delivered(self, count=1):
         """Returns when the sink has confirmed so many more records, and all before."""

@@ -57,8 +57,8 @@ std::string convergenceOf(const RestoreFacts::Sink& sink)
     const std::string rewind =
         sink.retracts ? "the restore rewinds its values, so the old job must have stopped; " : "";
     return rewind
-           + "no row is deleted, even if a later version of the job wrote it, and the job writes the "
-             "newer rows again by their keys";
+           + "no row is deleted, even if a later version of the job wrote it, and the job writes "
+             "the newer rows again by their keys";
 }
 
 void planRenumbering(const RestoreFacts& facts, RestorePlan& plan)
