@@ -1,4 +1,5 @@
 """What survives a change of leader, and what happens when a store has gone back in time."""
+import fcntl
 import itertools
 import json
 import shutil
@@ -81,6 +82,8 @@ class Recovery(ClusterTest):
         (self.folder / "box").rename(edge.data / "box")
         self.append("in.jsonl", *lines[200:])
         self.assertEqual(edge.start().process.wait(60), 3)
+        with open(self.folder / "out.jsonl.lock") as lock:  # The worker has exited first.
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         self.wait_for(lambda: "the sink would miss outputs" in edge.said())
         edge.call("resink")
         edge.start()

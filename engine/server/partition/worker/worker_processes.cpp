@@ -74,13 +74,12 @@ void WorkerProcesses::start(std::uint32_t partition, Epoch epoch)
 void WorkerProcesses::watch(std::uint32_t partition, pid_t process, int channel)
 {
     WorkerMessage failure;
+    std::optional<Error> fatal;
     while (std::optional<WorkerMessage> next = receiveWorkerMessage(channel)) {
         if (next->kind == WorkerMessage::Kind::kFatal) {
             std::uint8_t code = 0;
             std::from_chars(next->label.data(), next->label.data() + next->label.size(), code);
-            follower_.fail({static_cast<Errc>(code), next->body});
-            // The machine exits before it would start another worker, unless it is stopping.
-            std::this_thread::sleep_for(kMachineExitsWithin);
+            fatal = Error{static_cast<Errc>(code), next->body};
             continue;
         }
         if (next->kind == WorkerMessage::Kind::kFailure) {
@@ -93,6 +92,12 @@ void WorkerProcesses::watch(std::uint32_t partition, pid_t process, int channel)
     siginfo_t end{};
     ::waitid(P_PID, static_cast<id_t>(process), &end, WEXITED | WNOWAIT);
     endedWell_ = end.si_code == CLD_EXITED && end.si_status == 0;
+    // Only now are the worker's locks free for a command that follows the machine's exit.
+    if (fatal) {
+        follower_.fail(*fatal);
+        // The machine exits before it would start another worker, unless it is stopping.
+        std::this_thread::sleep_for(kMachineExitsWithin);
+    }
     if (failure.body.empty()) {
         failure.body = end.si_code == CLD_EXITED ? "exit code " : "killed by signal ";
         failure.body += std::to_string(end.si_status);
