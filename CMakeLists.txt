@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 # C is needed by Cap'n Proto's package file, which probes with a C function.
 project(foreshard VERSION 0.5.0 LANGUAGES C CXX
     DESCRIPTION "Dynamic data sharding with predictive checkpointing")
@@ -11,9 +11,13 @@ option(FORESHARD_PRECOMPILE "Precompile the headers that most files read" OFF)
 option(FORESHARD_DEFER_LIBRARIES "Load the client libraries at their first use" OFF)
 option(FORESHARD_QUICK_BUILD "Optimise less, to shorten a first build" OFF)
 option(FORESHARD_UNITY "Compile several sources of a library as one unit" OFF)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+    message(FATAL_ERROR "${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}, and Foreshard needs "
+        "GCC 16: install it, set CC and CXX to it, and run ./dev clean")
+endif()
 # A new warning of a compiler that CI does not use must not stop a user's first build.
 set(FORESHARD_CHECKED_COMPILER OFF)
-if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 14)\\.")
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 16|Clang 22)\\.")
     set(FORESHARD_CHECKED_COMPILER ON)
 endif()
 option(FORESHARD_WERROR "Treat warnings as errors" ${FORESHARD_CHECKED_COMPILER})
@@ -23,9 +27,10 @@ set(FORESHARD_SANITIZE "" CACHE STRING "Sanitizers for every target: address,und
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "" FORCE)
 endif()
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # there are none, and the scan would preprocess every unit twice
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)

@@ -1,6 +1,6 @@
 #pragma once
-// A shared_ptr that any thread may read and replace. With GCC 12, std::atomic<std::shared_ptr>
-// unlocks after a load without release ordering, which is a data race with the next store.
+// A shared_ptr that any thread may read and replace. std::atomic<std::shared_ptr> would spin for a
+// whole time slice when the thread that holds its lock is preempted.
 #include <memory>
 #include <utility>
 

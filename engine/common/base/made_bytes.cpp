@@ -5,7 +5,6 @@ namespace foreshard {
 Bytes makeBytes(std::size_t length, const std::function<std::size_t(char* to)>& fill)
 {
     Bytes bytes;
-    // Of C++23, as this file alone is compiled.
     bytes.resize_and_overwrite(length, [&fill](char* to, std::size_t) { return fill(to); });
     return bytes;
 }

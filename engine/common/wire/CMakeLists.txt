@@ -9,6 +9,18 @@ execute_process(COMMAND ${PYTHON_PROGRAM} -B describe_schema.py foreshard.capnp
         ${FORESHARD_GENERATED}/engine/common/wire/generated_descriptions.h
     WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR} COMMAND_ERROR_IS_FATAL ANY)
 
+# Cap'n Proto 0.9 relies on reversed comparisons that its own operator!= disables since GCC 13.
+if(CapnProto_VERSION VERSION_LESS 1.0)
+    file(CONFIGURE OUTPUT gen/kj/string.h CONTENT [[
+#pragma once
+#include_next <kj/string.h>
+namespace kj {
+inline bool operator==(const char* a, const StringPtr& b) { return b == StringPtr(a); }
+inline bool operator!=(const char* a, const StringPtr& b) { return b != StringPtr(a); }
+}
+]])
+endif()
+
 # Generated code is kept away from our warning flags, and its headers are system headers.
 add_library(fs_wire_schema STATIC ${FORESHARD_SCHEMA_SOURCES} ${FORESHARD_SCHEMA_HEADERS})
 target_include_directories(fs_wire_schema SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR}/gen)

@@ -109,7 +109,8 @@ Status SqlStore::begin(Clearing clearing)
     }
     FS_TRY_STATUS(progress_.writeRecords(records));
     if (deletesRows(clearing)) FS_TRY_STATUS(refusedRows().clear());
-    return rewriting_ ? Status{} : connection_->runAll({{"COMMIT"}});
+    if (rewriting_) return {};
+    return connection_->runAll({{"COMMIT"}});
 }
 
 Status SqlStore::bindTables()
