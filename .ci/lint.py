@@ -96,7 +96,7 @@ class Runner:
         if stamp.exists():
             return "cached"
         self.precompile(check.precompile)
-        allocator = ALLOCATOR if check.command[0] == "clang-tidy" else {}
+        allocator = ALLOCATOR if check.command[0].startswith("clang-tidy") else {}
         done = subprocess.run(check.command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                               text=True, errors="replace", env={**os.environ, **allocator})
         if "-include-pch" in check.command and "Error while processing" in done.stdout:
@@ -113,11 +113,10 @@ class Runner:
 def main(root: str, build: str, jobs: str, option: str = "") -> int:
     os.chdir(root)
     files = new_files()
-    cache = cache_folder()
     checks = [*text_checks(files),
-              *tidy_checks(files, pathlib.Path(build), cache, bounded=option == "--bounded")]
+              *tidy_checks(files, pathlib.Path(build), bounded=option == "--bounded")]
     with concurrent.futures.ThreadPoolExecutor(int(jobs)) as pool:
-        outcomes = list(pool.map(Runner(checks, cache).run, checks))
+        outcomes = list(pool.map(Runner(checks, cache_folder()).run, checks))
     print("lint: " + ", ".join(f"{outcomes.count(outcome)} {outcome}"
                                for outcome in ("passed", "cached", "failed")))
     return 1 if "failed" in outcomes else 0

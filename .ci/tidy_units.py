@@ -19,9 +19,10 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cmake"))
 from units import EXPENSIVE_HEADERS, group, unit_text, update  # noqa: E402
 
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
-PLUGIN = ".ci/project_scope.cpp"
-LLVM_HEADERS = subprocess.check_output(["llvm-config", "--includedir"], text=True).strip()
-PLUGIN_FLAGS = ["-std=c++17", "-isystem", LLVM_HEADERS]
+STANDARD = "-std=c++23"
+# Clang would otherwise read the standard library of the distribution's older GCC.
+GCC_LIBRARY = "--gcc-install-dir=" + os.path.dirname(
+    subprocess.check_output(["c++", "-print-libgcc-file-name"], text=True))
 # Every check still runs, on fewer paths through each function. The default is 225,000 nodes.
 BOUNDED_ANALYZER = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=5000"]
 STANDARD_HEADERS = ("algorithm array atomic charconv chrono cmath deque functional map memory "
@@ -50,7 +51,7 @@ def build_units(build: pathlib.Path) -> Iterator[Unit]:
 
 
 def lint_units(files: list[str], build: pathlib.Path) -> list[Unit]:
-    built = sorted([*build_units(build), Unit([PLUGIN], PLUGIN_FLAGS)])
+    built = sorted(build_units(build))
     pending = {path for path in files if path.endswith((".c", ".cpp"))}
     units = []
     for unit in built:
@@ -87,15 +88,6 @@ def with_includes(paths: list[str]) -> list[str]:
     return found
 
 
-def built_plugin(cache: pathlib.Path) -> pathlib.Path:
-    source = pathlib.Path(__file__).resolve().parents[1] / PLUGIN
-    plugin = cache / f"{hashlib.sha256(source.read_bytes()).hexdigest()}.so"
-    if not plugin.exists():
-        subprocess.run(["clang++", *PLUGIN_FLAGS, "-shared", "-fPIC", source, "-o", plugin],
-                       check=True)
-    return plugin
-
-
 def shared_header(unit: Unit) -> str:
     """The largest expensive header that the unit includes and that contains none of its files."""
     included = with_includes(unit.files)
@@ -105,9 +97,9 @@ def shared_header(unit: Unit) -> str:
 
 def precompile_command(unit: Unit, build: pathlib.Path) -> tuple[str, ...]:
     """Compiles the headers that the unit shares with others. The last word is the output."""
-    if "-std=c++20" not in unit.flags or not {"-fPIC", "-isystem"} & set(unit.flags):
+    if STANDARD not in unit.flags or not {"-fPIC", "-isystem"} & set(unit.flags):
         return ()
-    headers, flags = STANDARD_HEADERS.split(), ["-std=c++20", "-fPIC"]
+    headers, flags = STANDARD_HEADERS.split(), [STANDARD, "-fPIC"]
     if qt := next((os.path.dirname(flag) for flag in unit.flags if flag.endswith("/QtCore")), None):
         headers += ["QtWidgets/QtWidgets" if "-DQT_WIDGETS_LIB" in unit.flags else "QtCore/QtCore"]
         flags += ["-isystem", qt, *sorted(flag for flag in unit.flags
@@ -116,13 +108,11 @@ def precompile_command(unit: Unit, build: pathlib.Path) -> tuple[str, ...]:
     name = hashlib.sha256(repr((headers, flags)).encode()).hexdigest()[:16]
     source = build / "lint" / f"{name}.hpp"
     update(source, "".join(f"#include <{header}>\n" for header in headers))
-    return ("clang++", *flags, f"-I{os.getcwd()}", f"-I{build.resolve()}/generated", "-w",
-            "-fpch-instantiate-templates", str(source), "-o", str(source.with_suffix(".pch")))
+    return ("clang++-22", GCC_LIBRARY, *flags, f"-I{os.getcwd()}", f"-I{build.resolve()}/generated",
+            "-w", "-fpch-instantiate-templates", str(source), "-o", str(source.with_suffix(".pch")))
 
 
-def tidy_checks(files: list[str], build: pathlib.Path, cache: pathlib.Path,
-                bounded: bool) -> Iterator[Check]:
-    plugin = built_plugin(cache)
+def tidy_checks(files: list[str], build: pathlib.Path, bounded: bool) -> Iterator[Check]:
     folder = build / "lint"
     folder.mkdir(exist_ok=True)
     for unit in sorted(lint_units(files, build), key=lambda unit: -len(unit.files)):
@@ -133,7 +123,7 @@ def tidy_checks(files: list[str], build: pathlib.Path, cache: pathlib.Path,
         precompile = precompile_command(unit, build)
         loaded = ["-fPIC", "-include-pch", precompile[-1]] if precompile else []
         yield Check(f"clang-tidy on {' '.join(unit.files)}",
-                    ["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.",
-                     f"--load={plugin}", f"--line-filter={only_these}", str(source), "--",
+                    ["clang-tidy-22", "--quiet", "--config-file=.clang-tidy", "--header-filter=.",
+                     f"--line-filter={only_these}", str(source), "--", GCC_LIBRARY,
                      *unit.flags, *loaded, "-I.", "-w", *(BOUNDED_ANALYZER if bounded else [])],
                     [".clang-tidy", str(source), *with_includes(unit.files)], precompile)

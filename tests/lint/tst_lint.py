@@ -32,13 +32,12 @@ class Lint(unittest.TestCase):
 
     def setUp(self):
         for cached in self.folder.glob("foreshard-lint/*"):
-            if cached.suffix != ".so":
-                cached.unlink()
+            cached.unlink()
 
     def lint(self, files, old=(), flags="", options=()):
         shutil.rmtree(self.root, ignore_errors=True)
         commands = [{"file": str(self.root / "src/a.cpp"),
-                     "command": f"c++ -I{self.root} -std=c++20 {flags} -c src/a.cpp"}]
+                     "command": f"c++ -I{self.root} -std=c++23 {flags} -c src/a.cpp"}]
         settings = {name: (ROOT / name).read_text() for name in (".clang-format", ".clang-tidy")}
         for name, text in {**CLEAN, **settings, **files,
                            ".ci/unlinted.txt": "".join(f"{path}\n" for path in old),

@@ -1,6 +1,5 @@
 // The predictor module: nothing outside this folder sees LibTorch. It offers predictor_abi.h and
-// nothing else; every exception of LibTorch ends here. C++17 only: clang 14 does not compile the
-// headers of LibTorch 1.13 as C++20.
+// nothing else; every exception of LibTorch ends here.
 #include "engine/forecast/predict/predictor_abi.h"
 #include "engine/forecast/predict/torch/operator_check.h"
 
