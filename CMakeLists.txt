@@ -40,6 +40,7 @@ set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 # A bundled librdkafka in these folders takes precedence over the system's.
 set(CMAKE_BUILD_RPATH ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_INSTALL_RPATH "$ORIGIN/../lib/foreshard")
+set(CMAKE_INSTALL_REMOVE_ENVIRONMENT_RPATH ON) # the compiler may add its own folder
 # Line tables lengthen the build. -DCMAKE_CXX_FLAGS=-g adds them for a debugger.
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2")
 # GCC otherwise collects its garbage from 128 MB on, which most units exceed.

@@ -19,6 +19,20 @@ function(fs_install_documents component package)
     install(FILES ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz DESTINATION share/doc/${package} COMPONENT ${component})
 endfunction()
 
+# fs_install_cxx_runtime(component folder)
+# Debian's C++ library is older than the compiler's. Each package with a program has its own copy, so that
+# the packages can be installed separately. Modules use the copy of the program that loads them.
+function(fs_install_cxx_runtime component folder)
+    foreach(library libstdc++.so.6 libgcc_s.so.1)
+        execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${library}
+            OUTPUT_VARIABLE path OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+        file(REAL_PATH ${path} path)
+        install(FILES ${path} RENAME ${library} DESTINATION ${folder} COMPONENT ${component})
+        install(CODE "execute_process(COMMAND ${CMAKE_STRIP} \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${folder}/${library}\")"
+            COMPONENT ${component})
+    endforeach()
+endfunction()
+
 # fs_install_manual(program component MANUAL words... COMPLETION words...)
 # The program itself prints its manual page, and for each shell a completion script, when it is built: they say
 # what it can do, no more and no less.
@@ -50,6 +64,7 @@ set(components "")
 if(TARGET foreshard)
     list(APPEND components engine)
     install(TARGETS foreshard RUNTIME DESTINATION bin COMPONENT engine)
+    fs_install_cxx_runtime(engine lib/foreshard)
     install(TARGETS foreshard_rocksdb LIBRARY DESTINATION lib/foreshard COMPONENT engine)
     # `./dev package` builds these files where the system's library is too old for Kafka 4.
     install(FILES ${CMAKE_BINARY_DIR}/bin/librdkafka.so.1
@@ -73,7 +88,9 @@ endif()
 
 if(TARGET foreshard-console)
     list(APPEND components console)
+    set_property(TARGET foreshard-console APPEND PROPERTY INSTALL_RPATH "$ORIGIN/../lib/foreshard-console")
     install(TARGETS foreshard-console RUNTIME DESTINATION bin COMPONENT console)
+    fs_install_cxx_runtime(console lib/foreshard-console)
     fs_install_manual(foreshard-console console MANUAL --manual COMPLETION --completion)
     install(FILES org.foreshard.Foreshard.desktop DESTINATION share/applications COMPONENT console)
     install(FILES org.foreshard.Foreshard.metainfo.xml DESTINATION share/metainfo COMPONENT console)
