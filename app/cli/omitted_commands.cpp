@@ -10,8 +10,8 @@ void addOmittedCommand(CLI::App& app, const std::string& name, int& exitCode)
     CLI::App* command = app.add_subcommand(name, "not in this quick build: run ./dev build");
     command->prefix_command();
     command->callback([name, &exitCode] {
-        exitCode = reportError(
-            Error{Errc::kInvalid, name + " is not in the quick build of ./dev run: run ./dev build"});
+        exitCode = reportError(Error{
+            Errc::kInvalid, name + " is not in the quick build of ./dev run: run ./dev build"});
     });
 }
 

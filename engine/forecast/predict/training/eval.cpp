@@ -401,7 +401,7 @@ private:
         double ewma = 0;
         std::deque<Forecast> waiting;
     };
-    static constexpr std::size_t kHorizon = kHorizonTicks[kOneSecondHorizon];
+    static constexpr auto kHorizon = static_cast<std::size_t>(kHorizonTicks[kOneSecondHorizon]);
     static constexpr std::size_t kLongMean = 20;
 
     static double meanOfNewest(const Shard& shard, std::size_t ticks)

@@ -43,7 +43,11 @@ CellType cellTypeOf(DataType type)
 
 std::vector<OutputColumn> partsOfType(DataType type)
 {
-    const Fields fields = type.isArray() ? Fields{{"", elementOf(type)}} : detailOf(type).members;
+    Fields fields;
+    if (type.isArray())
+        fields.push_back({"", elementOf(type)});
+    else
+        fields = detailOf(type).members;
     std::vector<OutputColumn> parts;
     for (const auto& [name, part] : fields)
         parts.push_back({name, cellTypeOf(part), 0, false, part.scale, partsOfType(part)});
