@@ -15,7 +15,7 @@ import unittest
 HERE = pathlib.Path(__file__).resolve().parent
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache",
                      "foreshard-interop")
-COPY_JARS = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"
+COPY_JARS = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies"
 DOWNLOAD_ATTEMPTS = 3
 START_SECONDS_MAX = 180
 # Many short-lived JVMs share few processors, so start-up time matters more than peak speed.
@@ -79,7 +79,7 @@ def class_path(name, main_class):
 
     def compile_source(folder):
         run_tool("javac", *(f"-J{option}" for option in QUICK_START), "-proc:none", "--release",
-                 "17", "-cp", jars, "-d", folder / "classes", source)
+                 "25", "-cp", jars, "-d", folder / "classes", source)
         shutil.make_archive(folder / "classes", "zip", folder / "classes")
     folder = fill_once(cache_path(main_class, jars, source.read_text()), compile_source)
     return f"{jars}:{folder}/classes.zip"

@@ -24,14 +24,14 @@ VIEWS = """
         SELECT customer, count(*) AS orders, sum(total) AS total FROM orders GROUP BY customer"""
 
 
-def python_with_clients(name="requirements.txt"):
+def python_with_clients(name="requirements.txt", python=sys.executable):
     requirements = CLIENTS / name
 
     def install(folder):
-        run_tool(sys.executable, "-m", "venv", folder)
-        run_tool(folder / "bin/python", "-m", "pip", "install", "--requirement", requirements,
-                 attempts=DOWNLOAD_ATTEMPTS)
-    folder = cache_path("clients", requirements.read_text(), sys.version)
+        run_tool(python, "-m", "venv", "--without-pip", folder)
+        run_tool(sys.executable, "-m", "pip", "--python", folder / "bin/python", "install",
+                 "--requirement", requirements, attempts=DOWNLOAD_ATTEMPTS)
+    folder = cache_path("clients", requirements.read_text(), python, sys.version)
     return fill_once(folder, install) / "bin/python"
 
 

@@ -59,7 +59,7 @@ class Dbt(ProgramTest):
 
     def dbt(self, *arguments, targets=("postgres", "foreshard")):
         # The environment has been renamed, so the first line of its script `dbt` is wrong.
-        program = [python_with_clients("dbt-requirements.txt"), "-c",
+        program = [python_with_clients("dbt-requirements.txt", "/usr/bin/python3"), "-c",
                    "from dbt.cli.main import cli; cli(prog_name='dbt')"]
         return [self.output_of(*program, *arguments, "--target", target) for target in targets][-1]
 

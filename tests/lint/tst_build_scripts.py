@@ -1,5 +1,6 @@
 """Combining sources into units keeps their meaning, and ./dev explains itself on other systems."""
 import json
+import os
 import pathlib
 import shutil
 import subprocess
@@ -58,6 +59,20 @@ class BuildScripts(unittest.TestCase):
         self.assertIn("cmake is not installed", done.stderr)
         for package in ("ninja-build", "qt6-charts-dev", "libzmq3-dev", "libtorch-dev"):
             self.assertIn(package, done.stdout)
+
+    def test_dev_refuses_an_old_tool_before_it_installs_anything(self):
+        for tool, printed, advice in (
+                ("cmake", "cmake version 3.25.1", "3.25.1: install CMake 4.4"),
+                ("c++", "c++ (Debian 12.2.0-14) 12.2.0", "12.2.0: install GCC 16"),
+                ("python3", "Python 3.9.2", "3.9.2: install Python 3.14")):
+            old = self.folder / tool
+            old.write_text(f"#!/bin/sh\necho '{printed}'\n")
+            old.chmod(0o755)
+            done = subprocess.run([ROOT / "dev", "run"], capture_output=True, text=True, env={
+                "PATH": f"{self.folder}:{os.environ['PATH']}", "HOME": str(self.folder)})
+            old.unlink()
+            self.assertEqual((done.returncode, done.stdout), (1, ""))
+            self.assertIn(advice, done.stderr)
 
 
 if __name__ == "__main__":
