@@ -113,6 +113,12 @@ class Catalog(ServingTest):
             with self.subTest(command):
                 self.assertNotIn("ERROR", self.psql("\\" + command))
 
+    def test_a_reader_has_only_its_own_role_and_those_that_read(self):
+        self.serve_orders()
+        self.assertEqual(self.rows("""SELECT pg_has_role('pg_read_all_stats', 'USAGE'),
+            pg_has_role('foreshard', 'foreshard', 'MEMBER'),
+            pg_has_role('pg_write_all_data', 'USAGE')"""), [(True, True, False)])
+
     def test_a_view_shows_its_query(self):
         self.append("orders.jsonl", ROW)
         self.serve("""CREATE TABLE orders (id BIGINT) WITH (path = 'orders.jsonl');

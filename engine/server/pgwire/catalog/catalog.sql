@@ -88,6 +88,9 @@ CREATE FUNCTION has_database_privilege(a name, b name, c name) RETURNS boolean R
 CREATE FUNCTION has_function_privilege(a name, b name, c name) RETURNS boolean RETURN _pg_may(coalesce(c, b));
 CREATE FUNCTION has_sequence_privilege(a name, b name, c name) RETURNS boolean RETURN _pg_may(coalesce(c, b));
 CREATE FUNCTION has_column_privilege(a name, b name, c name, d name) RETURNS boolean RETURN _pg_may(coalesce(d, c));
+CREATE FUNCTION pg_has_role(a name, b name, c name) RETURNS boolean RETURN
+    CASE WHEN c IS NULL THEN a ELSE b END IN ('$user', 'pg_read_all_data', 'pg_read_all_settings', 'pg_read_all_stats')
+    OR '$may_write'::boolean;
 CREATE FUNCTION acldefault(kind "char", owner oid) RETURNS text[] RETURN
     ARRAY['foreshard=' || CASE kind WHEN 'r' THEN 'arwdDxt' WHEN 'n' THEN 'UC' WHEN 'f' THEN 'X' ELSE 'U' END || '/foreshard'];
 
