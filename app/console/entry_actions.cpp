@@ -204,7 +204,7 @@ void EntryActions::addClusterActions(const ui::SavedCluster& cluster, const Loca
                                      QMenu& menu)
 {
     const ui::LocalClusterStatus status = list_.clusters().status(folder);
-    const auto add = [&](const QString& text, bool enabled, auto act) {
+    const auto add = [&](const QString& text, bool enabled, const auto& act) {
         QAction* action = menu.addAction(text, &window_, act);
         action->setEnabled(enabled && status.task == ui::ClusterTask::kNone);
         return action;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <pthread.h>
 #include <threads.h>
+#include <tuple>
 
 namespace {
 
@@ -16,9 +17,9 @@ int statusOf(int error)
 }
 
 // glibc gives the types of both interfaces the same layout.
-pthread_mutex_t* posix(mtx_t* mutex) { return std::bit_cast<pthread_mutex_t*>(mutex); }
+pthread_mutex_t* posix(mtx_t* mutex) { return reinterpret_cast<pthread_mutex_t*>(mutex); }
 
-pthread_cond_t* posix(cnd_t* condition) { return std::bit_cast<pthread_cond_t*>(condition); }
+pthread_cond_t* posix(cnd_t* condition) { return reinterpret_cast<pthread_cond_t*>(condition); }
 
 struct ThreadStart {
     thrd_start_t function;
@@ -38,7 +39,7 @@ int thrd_create(thrd_t* thread, thrd_start_t function, void* argument)
 {
     auto start = std::make_unique<ThreadStart>(ThreadStart{function, argument});
     const int error = pthread_create(thread, nullptr, runThread, start.get());
-    if (error == 0) static_cast<void>(start.release());
+    if (error == 0) std::ignore = start.release();
     return statusOf(error);
 }
 

@@ -42,6 +42,7 @@ void __wrap___asan_unregister_globals(AsanGlobal* /*globals*/, std::size_t /*cou
     auto* const segments = reinterpret_cast<ElfW(Phdr)*>(getauxval(AT_PHDR));
     void* const page = reinterpret_cast<void*>(getauxval(AT_PHDR) & -getauxval(AT_PAGESZ));
     // NOLINTEND(performance-no-int-to-ptr)
+    // NOLINTNEXTLINE(clang-analyzer-security.MmapWriteExec): the page may also hold code
     if (mprotect(page, 1, PROT_READ | PROT_WRITE | PROT_EXEC) != 0) return;
     for (auto* segment = segments; segment < segments + getauxval(AT_PHNUM); ++segment) {
         if (segment->p_type != PT_LOAD || zeroed - segment->p_vaddr >= segment->p_memsz) continue;

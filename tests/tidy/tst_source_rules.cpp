@@ -58,6 +58,10 @@ struct Exception {
 const std::vector<Exception> kExceptions = {
     {"pragma once", "engine/forecast/predict/predictor_abi.h",
      "a C header, guarded the way C does it", "2026-11-22"},
+    {"library homes", "engine/cluster/nodes/owner_nodes.h",
+     "any thread may call it, so it locks its assignment", "2027-01-08"},
+    {"library homes", "engine/cluster/nodes/worker_nodes.h",
+     "any thread may call it, so it locks its role", "2027-01-08"},
     {"class sizes",
      "EngineHost",
      "it holds every part and strand of one process; the assembly that "

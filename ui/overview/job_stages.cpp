@@ -109,6 +109,7 @@ std::vector<JobStage> operatorStages(const ClusterSnapshot& snapshot, StageMomen
     const std::size_t named =
         count > JobStages::kOperatorsMax ? JobStages::kOperatorsMax - 1 : count;
     std::vector<JobStage> stages;
+    stages.reserve(named);
     for (std::size_t i = 0; i < named; ++i)
         stages.push_back(operatorStage(snapshot.operators[i], snapshot));
     if (named < count) stages.push_back(remainingStage(snapshot, named));

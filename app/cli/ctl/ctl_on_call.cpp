@@ -63,6 +63,7 @@ public:
     {
         FS_TRY(const ClusterSnapshot status, askStatus());
         std::vector<std::string> machines;
+        machines.reserve(status.machines.size());
         for (const MachineSnapshot& one : status.machines)
             machines.push_back(one.name);
         if (machines.empty()) machines.emplace_back("engine");
@@ -239,7 +240,7 @@ void addStatusCommand(CLI::App& app, int& exitCode)
 void addCtlOnCallCommands(CLI::App& ctl, const CtlConnection& connection, int& exitCode)
 {
     const OnCallCommands on(connection);
-    const auto add = [&](const char* name, const char* help, auto action) {
+    const auto add = [&](const char* name, const char* help, const auto& action) {
         return ctl.add_subcommand(name, help)->callback([action, &exitCode] {
             const Result<std::string> text = action();
             exitCode = text.ok() ? printOut(*text) : reportError(text.error());

@@ -58,7 +58,7 @@ std::optional<LocalFolder> localFolderOf(const ui::SavedCluster& entry)
     if (entry.kind != ui::ClusterKind::kConnect || !entry.where.startsWith(u"ipc://"))
         return std::nullopt;
     const QString machine = QFileInfo(entry.where.section(QStringLiteral("://"), 1)).absolutePath();
-    const LocalFolder folder{QFileInfo(machine).absolutePath().toStdString()};
+    LocalFolder folder{QFileInfo(machine).absolutePath().toStdString()};
     for (std::uint32_t index = 0; folder.hasJoined(index); ++index)
         if (folder.machine(index).path == machine.toStdString() && folder.isInUse().ok())
             return folder;

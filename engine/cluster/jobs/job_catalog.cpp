@@ -68,6 +68,7 @@ bool forgetOldestVersions(JobCatalog& catalog)
 std::vector<const CatalogObject*> JobCatalog::listed() const
 {
     std::vector<const CatalogObject*> all;
+    all.reserve(objects.size());
     for (const CatalogObject& object : objects)
         all.push_back(&object);
     if (reprocessing.job.generation != 0) all.push_back(&reprocessing);

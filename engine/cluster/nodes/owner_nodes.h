@@ -7,6 +7,8 @@
 #include "engine/cluster/nodes/worker_seat.h"
 #include "engine/control/pool/node_provider.h"
 
+#include <mutex>
+
 namespace foreshard {
 
 class OwnerNodes final : public NodeSupervisor, public NodeProvider {

@@ -7,6 +7,8 @@
 #include "engine/cluster/nodes/guest_requests.h"
 #include "engine/cluster/nodes/owner_nodes.h"
 
+#include <mutex>
+
 namespace foreshard {
 
 class WorkerNodes final : public Network {

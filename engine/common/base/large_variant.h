@@ -46,6 +46,7 @@ private:
 
 }  // namespace foreshard
 
+// NOLINTBEGIN(bugprone-std-namespace-modification): specialisations for a type of the project
 template <class Variant>
 struct std::variant_size<foreshard::LargeVariant<Variant>> : std::variant_size<Variant> {
 };
@@ -54,3 +55,4 @@ template <std::size_t kIndex, class Variant>
 struct std::variant_alternative<kIndex, foreshard::LargeVariant<Variant>>
     : std::variant_alternative<kIndex, Variant> {
 };
+// NOLINTEND(bugprone-std-namespace-modification)

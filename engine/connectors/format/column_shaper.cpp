@@ -97,6 +97,7 @@ void ColumnShaper::shape(const RowRun& run, ParsedBatch& out)
 std::vector<const TextColumn*> ColumnShaper::fieldsOf(const ColumnPlan::Step& step) const
 {
     std::vector<const TextColumn*> fields;
+    fields.reserve(step.places.size());
     for (const std::size_t place : step.places)
         fields.push_back(&columns_[place]);
     return fields;

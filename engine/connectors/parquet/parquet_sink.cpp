@@ -25,6 +25,7 @@ std::uint64_t ParquetSink::streamOfFile(const std::string& path)
     std::uint64_t stream = 0;
     std::uint32_t partition = 0;
     std::uint64_t roll = 0;
+    // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): the round trip checks it
     std::sscanf(name.c_str(), "part-%16" SCNx64 "-p%3u-%19" SCNu64, &stream, &partition, &roll);
     return name == rollFileName(stream, partition, roll) ? stream : 0;
 }

@@ -225,7 +225,7 @@ CheckedRow upsertedRow(const UpsertOperator& upsert, const StageInput& input)
 // Without the columns of a change.
 CheckedRow declaredRow(const SourceTable& table)
 {
-    const RowKinds row = kindsOf(table.columns);
+    RowKinds row = kindsOf(table.columns);
     if (!table.rules || table.rules->buckets == 0) return row;
     if (table.envelope != Envelope::kDebezium || table.rules->buckets > ChangeRules::kBucketsMax)
         return {};

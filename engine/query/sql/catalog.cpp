@@ -18,6 +18,7 @@ Result<CatalogEntry*> Catalog::find(const std::string& name, TextPosition at)
     for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry)
         if (sameName(entry->name, name)) return &*entry;
     std::vector<std::string> names;
+    names.reserve(entries.size());
     for (const CatalogEntry& entry : entries)
         names.push_back(entry.name);
     return withState(SqlState::kUndefinedTable,

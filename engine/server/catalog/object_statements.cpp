@@ -114,6 +114,7 @@ Status showObjects(const JobCatalog& catalog, pg::Cursor& cursor)
     pg::TextRows rows;
     for (const CatalogObject& object : catalog.objects) {
         std::vector<std::string> reads;
+        reads.reserve(object.reads.size());
         for (const ObjectId id : object.reads)
             reads.push_back(catalog.fullName(*catalog.find(id)));
         rows.push_back(

@@ -43,6 +43,7 @@ public:
             const ssize_t put =
                 tls_ ? SSL_write(tls_.get(), some.data(), static_cast<int>(some.size()))
                      : ::send(socket_, some.data(), some.size(), MSG_NOSIGNAL);
+            // NOLINTNEXTLINE(clang-analyzer-unix.Errno): send() returns 0 only for no bytes
             if (put <= 0 && errno != EINTR) return close();
             if (put > 0) bytes.remove_prefix(static_cast<std::size_t>(put));
         }

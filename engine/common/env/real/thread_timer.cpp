@@ -18,6 +18,7 @@ Nanos processorWaitIn(const std::string& path)
 {
     const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     std::array<char, 64> text{};
+    // NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection): a file in /proc does not block
     if (!file.valid() || ::read(file.get(), text.data(), text.size()) <= 0) return Nanos{0};
     const char* const space = std::find(text.data(), &text.back(), ' ');
     std::int64_t nanos = 0;

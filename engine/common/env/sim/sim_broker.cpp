@@ -262,6 +262,7 @@ public:
     {
         FS_TRY_STATUS(client_.reach());
         std::vector<std::string> names;
+        names.reserve(objects_.size());
         for (const auto& [name, bytes] : objects_)
             names.push_back(name);
         return names;

@@ -42,6 +42,7 @@ struct Block {
     std::vector<const TextColumn*> fields() const
     {
         std::vector<const TextColumn*> all;
+        all.reserve(columns.size());
         for (const TextColumn& column : columns)
             all.push_back(&column);
         return all;

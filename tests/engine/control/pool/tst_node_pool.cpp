@@ -131,6 +131,7 @@ private Q_SLOTS:
     void newNode_ofAnIdlePipeline_getsAShareOfEveryStage()
     {
         std::vector<PlacedShard> shards;
+        shards.reserve(16);
         for (std::uint32_t id = 0; id < 16; ++id)
             shards.push_back({ShardId{id}, NodeId{0}, 0, id / 8});
         std::array<int, 2> moved{};

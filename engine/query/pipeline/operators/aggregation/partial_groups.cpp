@@ -112,7 +112,7 @@ TextColumn originsByGroup(const RowBatch& rows, GroupedRows of,
     // The first difference is from 0, and no other is larger than twice the range of all origins.
     constexpr std::size_t kVarintBytesMax = 10;
     const auto [least, most] = std::ranges::minmax(rows.origins);
-    const auto each = static_cast<std::size_t>(std::bit_width(most - least) / 7 + 1);
+    const auto each = static_cast<std::size_t>(std::bit_width(most - least)) / 7 + 1;
     char* next = values.texts.allocate(kVarintBytesMax * counts.size() + each * of.rows.size());
     std::vector<List> lists(counts.size());
     TextColumn texts(counts.size());

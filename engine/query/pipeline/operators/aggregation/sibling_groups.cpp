@@ -89,6 +89,7 @@ void SiblingGroups::prepare(const RowBatch& rows, const Take& take) const
     if (rows.size() < kRowsMin) return;
     ValueContext shared;
     std::vector<RowNumbers> kept;
+    kept.reserve(members_.size());
     for (const Member& member : members_)
         kept.push_back(member.filter ? member.filter->matches(rows, shared) : allRows(rows.size()));
     // A filter may guard the projection, so a row that no stage wants is not projected.
