@@ -5,23 +5,20 @@
 namespace foreshard {
 namespace {
 
-void addOmittedCommand(CLI::App& app, const std::string& name, int& exitCode)
+// Fails before the arguments are parsed, which would be reported as unknown.
+void addOmittedCommand(CLI::App& app, const std::string& name)
 {
     CLI::App* command = app.add_subcommand(name, "not in this quick build: run ./dev build");
-    command->prefix_command();
-    command->callback([name, &exitCode] {
-        exitCode = reportError(Error{
-            Errc::kInvalid, name + " is not in the quick build of ./dev run: run ./dev build"});
+    command->preparse_callback([name](std::size_t) {
+        leaveAtOnce(reportError(
+            {Errc::kInvalid, name + " is not in the quick build of ./dev run: run ./dev build"}));
     });
 }
 
 }  // namespace
 
-void addSimulateCommand(CLI::App& app, int& exitCode)
-{
-    addOmittedCommand(app, "simulate", exitCode);
-}
+void addSimulateCommand(CLI::App& app, int& /*exitCode*/) { addOmittedCommand(app, "simulate"); }
 
-void addBenchCommand(CLI::App& app, int& exitCode) { addOmittedCommand(app, "bench", exitCode); }
+void addBenchCommand(CLI::App& app, int& /*exitCode*/) { addOmittedCommand(app, "bench"); }
 
 }  // namespace foreshard
