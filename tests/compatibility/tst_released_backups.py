@@ -1,36 +1,45 @@
-"""The backup of a run restores, with either version of its manifest."""
+"""Backups restore, with either version of their manifest.
+
+Each archive has job.sql, orders.csv, and backups from after the first two orders.
+"""
 import tarfile
 import unittest
 
-from program import ROOT, ProgramTest
+from program import ROOT, ProgramTest, rows_of
+
+TOTALS = [["ann", "25"], ["bob", "35"]]
 
 
 class ReleasedBackups(ProgramTest):
-    """The archive has job.sql, orders.csv, and `backup --to backup` after the first two orders."""
-
-    def setUp(self):
-        super().setUp()
-        with tarfile.open(ROOT / "tests/compatibility/released/backup-2.tar.xz") as archive:
+    def unpack(self, name):
+        with tarfile.open(ROOT / "tests/compatibility/released" / name) as archive:
             archive.extractall(self.folder)
-
-    def assert_restores(self):
-        self.call("restore", "--from", "backup", "--data", "data", "--sql", "job.sql")
         self.append("orders.csv", "ann,5")
+
+    def assert_run_restores(self, backup):
+        self.call("restore", "--from", backup, "--data", "data", "--sql", "job.sql")
         self.finish("--sql", "job.sql")
-        self.assertEqual(self.results()[1:], [["ann", "25"], ["bob", "35"]])
+        self.assertEqual(self.results()[1:], TOTALS)
 
     def test_version_2_lists_its_files(self):
+        self.unpack("backup-2.tar.xz")
         segment, = self.folder.glob("backup/partitions/0/box/0/*.seg")
         whole = segment.read_bytes()
         segment.write_bytes(whole[:-1])
         self.call("restore", "--from", "backup", "--data", "data", code=4)
         segment.write_bytes(whole)
-        self.assert_restores()
+        self.assert_run_restores("backup")
 
-    def test_version_1_has_no_list(self):
-        magic, _, partitions, stream = self.read("backup/BACKUP").splitlines()[0].split()
-        (self.folder / "backup/BACKUP").write_text(f"{magic} 1 {partitions} {stream}\n")
-        self.assert_restores()
+    def test_a_run_of_096060b0_restores(self):
+        self.unpack("backups-096060b0.tar.xz")
+        self.assert_run_restores("run-backup")
+
+    def test_a_cluster_of_096060b0_restores(self):
+        self.unpack("backups-096060b0.tar.xz")
+        self.addCleanup(self.call, "stop", "--data", "c", code=None)
+        self.call("restore", "--from", "cluster-backup", "--data", "c", "--sql", "job.sql")
+        self.wait_for(lambda: TOTALS == sorted(
+            rows_of(self.call("results", "--data", "c/m0", code=None).stdout)[1:]))
 
 
 if __name__ == "__main__":
