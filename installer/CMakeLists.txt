@@ -103,8 +103,8 @@ endif()
 
 if(TARGET foreshard_predictor)
     list(APPEND components predictor)
-    # A fixed path, not CMAKE_INSTALL_LIBDIR: the programs look for ../lib/foreshard beside themselves.
     set_property(TARGET foreshard_predictor PROPERTY INSTALL_RPATH "$ORIGIN" "$ORIGIN/../foreshard-console")
+    # A fixed path, not CMAKE_INSTALL_LIBDIR: the programs look for ../lib/foreshard beside themselves.
     install(TARGETS foreshard_predictor LIBRARY DESTINATION lib/foreshard COMPONENT predictor)
     if(EXISTS ${CMAKE_SOURCE_DIR}/resources/model)
         install(DIRECTORY ${CMAKE_SOURCE_DIR}/resources/model DESTINATION share/foreshard COMPONENT predictor

@@ -42,7 +42,7 @@ void addInheritedVariables(std::vector<std::string>& variables)
 
 std::string lastLineOf(const UniqueFd& file)
 {
-    if (file.get() < 0) return {};
+    if (!file.valid()) return {};
     std::string tail(kLogTailBytes, '\0');
     const off_t from = std::max<off_t>(0, ::lseek(file.get(), 0, SEEK_END) - kLogTailBytes);
     const ssize_t count = ::pread(file.get(), tail.data(), tail.size(), from);
