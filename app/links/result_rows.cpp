@@ -1,5 +1,6 @@
 #include "app/links/result_rows.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/job/archive/remote_results.h"
 #include "engine/job/archive/results.h"
@@ -18,14 +19,6 @@
 
 namespace foreshard {
 namespace {
-
-std::string lowered(std::string text)
-{
-    std::transform(text.begin(), text.end(), text.begin(), [](char letter) {
-        return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
-    });
-    return text;
-}
 
 std::string shownText(const Cell& cell)
 {
@@ -54,7 +47,7 @@ bool hasValue(const ResultTable& table, std::size_t row, const std::string& valu
 
 std::vector<std::size_t> fitting(const ResultTable& table, const std::string& asked)
 {
-    std::istringstream stream(lowered(asked));
+    std::istringstream stream(lowerCase(asked));
     const std::vector<std::string> words(std::istream_iterator<std::string>{stream}, {});
     std::vector<std::size_t> rows;
     for (std::size_t row = 0; row < table.size(); ++row) {
@@ -62,7 +55,7 @@ std::vector<std::size_t> fitting(const ResultTable& table, const std::string& as
             if (hasValue(table, row, asked.substr(1))) rows.push_back(row);
             continue;
         }
-        const std::string key = words.empty() ? std::string() : lowered(searchedText(table, row));
+        const std::string key = words.empty() ? std::string() : lowerCase(searchedText(table, row));
         if (std::all_of(words.begin(), words.end(),
                         [&](const std::string& word) { return key.find(word) != key.npos; }))
             rows.push_back(row);

@@ -2,6 +2,7 @@
 
 #include "app/console/workbench/table_shape.h"
 #include "app/console/workbench/time_survey.h"
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/connectors/registry.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/table/sql_words.h"
@@ -35,7 +36,7 @@ std::string freeTableName(const ui::WantedTable& request)
     if (stem.empty()) stem = "input";
     if (request.role == TableRole::kSink) stem += "_sink";
     std::string name = stem;
-    for (int n = 2; std::ranges::count(request.takenNames, name, sql::lowerCaseWord) > 0; ++n)
+    for (int n = 2; std::ranges::count(request.takenNames, name, lowerCase) > 0; ++n)
         name = stem + '_' + std::to_string(n);
     return writtenName(name);
 }

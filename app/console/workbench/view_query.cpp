@@ -1,6 +1,7 @@
 #include "app/console/workbench/view_query.h"
 
 #include "app/console/workbench/query_output.h"
+#include "engine/common/base/letter_case.h"
 #include "engine/job/archive/remote_results.h"
 #include "engine/query/adhoc/batch_query.h"
 #include "engine/query/pipeline/packed_row.h"
@@ -160,7 +161,7 @@ Result<ViewAnswer> answerOnViews(const sql::planner::Tokens& select, const JobVi
     std::map<std::string, FetchedView> views;
     for (const std::string& name : known.names) {
         const auto isIt = [&name](const sql::planner::Token& token) {
-            return token.isName() && sql::planner::sameName(token.text, name);
+            return token.isName() && sameName(token.text, name);
         };
         // The other views are declared only so that an error can suggest them.
         views[name].layout.name = name;

@@ -1,5 +1,6 @@
 #include "engine/connectors/expression/statement.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/job/aggregates.h"
 #include "engine/common/model/plain_text.h"
 
@@ -36,14 +37,6 @@ bool among(BytesView word, BytesView list)
 {
     return !word.empty() && word.find(' ') == BytesView::npos
            && list.find(' ' + Bytes(word) + ' ') != BytesView::npos;
-}
-
-std::string lowered(BytesView text)
-{
-    std::string low(text);
-    for (char& c : low)
-        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return low;
 }
 
 struct Token {
@@ -93,7 +86,7 @@ Result<Token> firstToken(BytesView text)
     while (end < text.size() && (isOfName(text[end]) || ofExponent()))
         ++end;
     return Token{number ? Token::kNumber : Token::kWord, text.substr(0, end),
-                 lowered(text.substr(0, end))};
+                 lowerCase(text.substr(0, end))};
 }
 
 class Tokens {
@@ -307,7 +300,7 @@ Status Tokens::check(int i) const
         for (int j = i; j < size(); ++j)
             clock = clock
                     || (at[j].kind == Token::kText
-                        && among(lowered(at[j].value), " now localtime utc "));
+                        && among(lowerCase(at[j].value), " now localtime utc "));
     }
     if (clock)
         return wrong(
@@ -351,7 +344,7 @@ bool Tokens::isReadAsDate(int i) const
     if (!function.is(kOfTimes) || i != open + (formats ? 3 : 1) || !at[i + 1].is(" , ) "))
         return false;
     // These modifiers say how to read the field as it is written.
-    return !at[i + 1].is(" , ") || !among(lowered(at[i + 2].value), " unixepoch julianday auto ");
+    return !at[i + 1].is(" , ") || !among(lowerCase(at[i + 2].value), " unixepoch julianday auto ");
 }
 
 std::vector<int> Tokens::argumentBorders(int i) const

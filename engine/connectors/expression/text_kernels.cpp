@@ -1,3 +1,4 @@
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/expression/expression.h"
 #include "engine/connectors/expression/field_number.h"
 #include "engine/connectors/expression/kernels.h"
@@ -34,8 +35,6 @@ bool makeTexts(Scratch& scratch, SqlValue& first, Values&... others)
 
 bool isAscii(char c) { return static_cast<unsigned char>(c) < 0x80; }
 bool isContinuation(char c) { return (static_cast<unsigned char>(c) & 0xC0U) == 0x80; }
-char lowerAscii(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
-char upperAscii(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c; }
 
 // Some of SQLite's functions take a NUL byte for the end of a text.
 BytesView beforeNul(BytesView text) { return text.substr(0, text.find('\0')); }
@@ -198,7 +197,7 @@ struct SimplePattern {
         if (text.size() < literal.size()) return false;
         const std::size_t slack = text.size() - literal.size();
         const std::size_t last = openStart ? slack : 0;
-        const auto same = [](char a, char b) { return lowerAscii(a) == lowerAscii(b); };
+        const auto same = [](char a, char b) { return lowerLetter(a) == lowerLetter(b); };
         for (std::size_t at = openEnd ? 0 : slack; at <= last; ++at)
             if (std::equal(literal.begin(), literal.end(), text.data() + at, same)) return true;
         return false;
@@ -230,8 +229,8 @@ void like(const KernelCall& call)
 const Kernel kCastToText = mapRows<castToText>;
 const Kernel kConcat = mapRows<concat>;
 const Kernel kLength = mapRows<length>;
-const Kernel kLower = mapRows<convertCase<lowerAscii>>;
-const Kernel kUpper = mapRows<convertCase<upperAscii>>;
+const Kernel kLower = mapRows<convertCase<lowerLetter>>;
+const Kernel kUpper = mapRows<convertCase<upperLetter>>;
 const Kernel kSubstr = mapRows<substr>;
 const Kernel kTrimLeft = mapRows<trim<true>>;
 const Kernel kTrimRight = mapRows<trim<false>>;

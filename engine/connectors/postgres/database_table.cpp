@@ -1,23 +1,18 @@
 #include "engine/connectors/postgres/database_table.h"
 
 #include "engine/common/base/crc32c.h"
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/postgres/column_types.h"
 
 #include <algorithm>
-#include <cctype>
 
 namespace foreshard::cdc {
 namespace {
 
-char lowerCaseLetter(char c)
-{
-    return static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-}
-
 bool hasColumnName(const std::vector<std::string>& names, BytesView name)
 {
-    return std::ranges::any_of(names, [name](auto& one) { return isSameColumnName(one, name); });
+    return std::ranges::any_of(names, [name](auto& one) { return sameName(one, name); });
 }
 
 // The type after the column's name in a definition(); empty if the name is missing.
@@ -70,7 +65,7 @@ TableColumn* findUsedColumn(DatabaseTable& table, const std::string& name, const
                             const TableCopy& copy)
 {
     for (TableColumn& column : table.columns)
-        if (isSameColumnName(column.name, name)) return &column;
+        if (sameName(column.name, name)) return &column;
     const auto bound = std::ranges::find(copy.columns, checksumOfName(name), &ColumnBinding::name);
     if (copy.oid != table.oid || bound == copy.columns.end()) return nullptr;
     for (TableColumn& column : table.columns)
@@ -94,9 +89,7 @@ Status useColumn(DatabaseTable& table, const std::string& name, const TableUse& 
     TableColumn* const column = findUsedColumn(table, name, wanted, copy);
     if (column == nullptr)
         return unreadable(what, "it does not exist", "restore the column, or change the job");
-    const auto hasName = [&name](const TableColumn& one) {
-        return isSameColumnName(one.name, name);
-    };
+    const auto hasName = [&name](const TableColumn& one) { return sameName(one.name, name); };
     if (std::ranges::count_if(table.columns, hasName) > 1)
         return unreadable(what, "another name differs only in case", "rename one of them");
     if (!column->isSent && column->isGenerated)
@@ -119,7 +112,7 @@ bool isDeclared(const TableUse& use, const std::string& name)
 {
     for (BytesView rest = use.declared; !rest.empty();) {
         const BytesView one = rest.substr(0, rest.find('\n'));
-        if (isSameColumnName(one, name)) return true;
+        if (sameName(one, name)) return true;
         rest.remove_prefix(std::min(one.size() + 1, rest.size()));
     }
     return use.declared.empty();
@@ -145,14 +138,9 @@ Status useKey(DatabaseTable& table, const TableUse& wanted)
 
 }  // namespace
 
-bool isSameColumnName(BytesView one, BytesView other)
-{
-    return std::ranges::equal(one, other, {}, lowerCaseLetter, lowerCaseLetter);
-}
-
 std::uint32_t checksumOfName(std::string name)
 {
-    std::ranges::transform(name, name.begin(), lowerCaseLetter);
+    std::ranges::transform(name, name.begin(), lowerLetter);
     return crc32c(name);
 }
 

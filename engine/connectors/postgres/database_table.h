@@ -64,7 +64,6 @@ inline constexpr char kReprocessAdvice[] =
     "change it back, or run the job once with --reprocess (in a cluster, `foreshard cluster "
     "settings --reprocess`)";
 
-bool isSameColumnName(BytesView one, BytesView other);
 std::uint32_t checksumOfName(std::string name);
 // With " for a name and ' for a text.
 std::string sqlQuoted(BytesView text, char quote);

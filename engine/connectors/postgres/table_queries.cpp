@@ -1,5 +1,6 @@
 #include "engine/connectors/postgres/table_queries.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/postgres/publication.h"
 #include "engine/connectors/postgres/table_address.h"
@@ -187,7 +188,7 @@ Result<DatabaseTable> describeColumns(Session& session, const std::string& name)
 Result<DatabaseTable> readTable(Session& session, const TableLookup& lookup)
 {
     constexpr BytesView kOnly = "only ";
-    const bool isAlone = isSameColumnName(lookup.name.substr(0, kOnly.size()), kOnly);
+    const bool isAlone = sameName(lookup.name.substr(0, kOnly.size()), kOnly);
     DatabaseTable table{.name = lookup.name.substr(isAlone ? kOnly.size() : 0)};
     FS_TRY(const std::string named,
            session.value("SELECT to_regclass(" + sqlQuoted(table.name, '\'') + ")::oid"));

@@ -1,23 +1,14 @@
 #include "engine/connectors/repository/aws_config.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/env/real/environment.h"
 #include "engine/common/env/real/secret_source.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/readable.h"
 
-#include <cctype>
-
 namespace foreshard {
 namespace {
-
-std::string withCase(int (*convert)(int), std::string_view text)
-{
-    std::string converted;
-    for (const char c : text)
-        converted += static_cast<char>(convert(static_cast<unsigned char>(c)));
-    return converted;
-}
 
 // A profile is [NAME] in the credentials file and [profile NAME] in the config file.
 std::string sectionNameOf(std::string_view line)
@@ -44,7 +35,7 @@ std::map<std::string, std::map<std::string, std::string>> parseSections(std::str
             parent.clear();
         } else if (equals != std::string_view::npos && line[0] != '#' && line[0] != ';') {
             const std::size_t indent = raw.find_first_not_of(" \t");
-            const std::string key = withCase(::tolower, trimmed(line.substr(0, equals)));
+            const std::string key = lowerCase(trimmed(line.substr(0, equals)));
             const std::string_view value = trimmed(line.substr(equals + 1));
             if (indent <= parentIndent) parent.clear();
             (*section)[parent + key] = value;
@@ -110,12 +101,12 @@ std::string AwsConfig::value(const std::string& profile, const std::string& key)
 
 std::string AwsConfig::setting(const std::string& key) const
 {
-    return firstGiven({variable("AWS_" + withCase(::toupper, key)), value(profileName(), key)});
+    return firstGiven({variable("AWS_" + upperCase(key)), value(profileName(), key)});
 }
 
 bool AwsConfig::isEnabled(const std::string& key) const
 {
-    return withCase(::tolower, setting(key)) == "true";
+    return lowerCase(setting(key)) == "true";
 }
 
 std::string AwsConfig::region() const
@@ -128,7 +119,7 @@ std::string AwsConfig::endpoint(const std::string& service, const std::string& r
 {
     const std::string profile = profileName();
     const std::string url = firstGiven(
-        {variable("AWS_ENDPOINT_URL_" + withCase(::toupper, service)), variable("AWS_ENDPOINT_URL"),
+        {variable("AWS_ENDPOINT_URL_" + upperCase(service)), variable("AWS_ENDPOINT_URL"),
          value("services " + value(profile, "services"), service + ".endpoint_url"),
          value(profile, "endpoint_url")});
     if (url.empty() || isEnabled("ignore_configured_endpoint_urls"))

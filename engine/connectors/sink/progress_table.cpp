@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/progress_table.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/sink/sql_values.h"
 
 namespace foreshard {
@@ -36,12 +37,12 @@ Result<std::string> ProgressTable::creation() const
 
 Status ProgressTable::locate()
 {
-    using sql_values::lowered;
     // Returns 2 if the schema has this sink's progress, and 1 if the role can use it.
     const auto choose = [this](const std::string& schema) -> Result<int> {
         FS_TRY(table_, readCatalogTable(connection_, {schema, "foreshard_progress", true}));
-        const bool beside = sink_.schema.empty() || lowered(sink_.schema) == lowered(table_.schema);
-        sinkName_ = lowered(beside ? sink_.table : sink_.schema + '/' + sink_.table);
+        const bool beside =
+            sink_.schema.empty() || lowerCase(sink_.schema) == lowerCase(table_.schema);
+        sinkName_ = lowerCase(beside ? sink_.table : sink_.schema + '/' + sink_.table);
         if (!table_.may("SELECT")) return 0;
         FS_TRY(const std::string progress, readRow(sinkName_));
         FS_TRY(const std::string records, readRecords());

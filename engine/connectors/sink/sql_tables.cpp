@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/sql_tables.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/job/job.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/sink/pipeline_table.h"
@@ -27,7 +28,7 @@ void makeNamesDistinct(SqlTable& table, const SqlDialect& dialect)
     std::set<std::string> taken(dialect.systemColumns.begin(), dialect.systemColumns.end());
     const auto settle = [&](Column& column) {
         std::string wanted = column.name;
-        while (wanted.empty() || !taken.insert(lowered(distinctText(wanted, bytesMax))).second)
+        while (wanted.empty() || !taken.insert(lowerCase(distinctText(wanted, bytesMax))).second)
             wanted += '_';
         column.name = distinctText(wanted, bytesMax);
     };
@@ -336,14 +337,14 @@ Result<SqlTables> SqlTables::of(OutputLayout layout, const std::string& name, bo
     } else {
         for (const OperatorLayout& one : layout.operators)
             made.tables_.push_back(resultTable(
-                layout, one, layout.operators.size() > 1 ? name + '_' + lowered(one.name) : name));
+                layout, one, layout.operators.size() > 1 ? name + '_' + lowerCase(one.name) : name));
         if (layout.timed)
             made.tables_.push_back(resultTable(layout, lateRows(layout), name + "_late"));
     }
     std::set<std::string> names = {"foreshard_progress", "foreshard_refused"};
     for (SqlTable& table : made.tables_) {
         table.keyBytesMax = dialect.keyBytesMax;
-        if (table.name.size() > kTableBytesMax || !names.insert(lowered(table.name)).second)
+        if (table.name.size() > kTableBytesMax || !names.insert(lowerCase(table.name)).second)
             return Error{Errc::kInvalid,
                 "cannot create table " + printable(table.name)
                 + ": the name is taken, or longer than 57 bytes: use another ?table=, or rename "

@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/sql_values.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/rows/key_hash.h"
@@ -62,13 +63,6 @@ SqlTypedText typedTextOf(const SqlValue& value, const SqlTable::Column& column)
 
 }  // namespace
 
-std::string lowered(std::string text)
-{
-    for (char& c : text)
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    return text;
-}
-
 std::vector<std::string> piecesOf(const std::string& text, char separator)
 {
     std::vector<std::string> pieces;
@@ -79,8 +73,8 @@ std::vector<std::string> piecesOf(const std::string& text, char separator)
 
 bool mentionsName(const std::string& sql, const std::string& name)
 {
-    const std::string text = ' ' + lowered(sql) + ' ';
-    const std::string word = lowered(name);
+    const std::string text = ' ' + lowerCase(sql) + ' ';
+    const std::string word = lowerCase(name);
     const auto continues = [](unsigned char c) { return c == '_' || std::isalnum(c) != 0; };
     for (std::size_t at = text.find(word, 1); at < text.size(); at = text.find(word, at + 1))
         if (!continues(static_cast<unsigned char>(text[at - 1]))

@@ -8,7 +8,6 @@ inline constexpr std::size_t kValuesAtOnce = 2000;
 // SQLite keeps this comment in the definition of a table that the sink has created.
 inline constexpr const char* kCreatorComment = "/* created by Foreshard */ ";
 
-std::string lowered(std::string text);
 // An empty last piece is left out.
 std::vector<std::string> piecesOf(const std::string& text, char separator);
 // Whether `name` is a whole word of `sql`, ignoring case.

@@ -1,6 +1,7 @@
 #include "engine/connectors/sink/table_binding.h"
 
 #include "engine/common/base/error_reason.h"
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/sink/sql_values.h"
 #include "engine/connectors/sink/stream_description.h"
 
@@ -44,9 +45,9 @@ bool coversKey(const CatalogIndex& index, const SqlTable& wanted)
 {
     std::set<std::string> indexed, key;
     for (const std::string& name : index.columns)
-        indexed.insert(sql_values::lowered(name));
+        indexed.insert(lowerCase(name));
     for (const SqlTable::Column& column : wanted.key())
-        key.insert(sql_values::lowered(column.name));
+        key.insert(lowerCase(column.name));
     return indexed == key;
 }
 

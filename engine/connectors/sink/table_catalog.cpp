@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/table_catalog.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/sink/sql_values.h"
 
@@ -268,7 +269,7 @@ Status readSqliteTable(SqlConnection& connection, const SqlTableName& name, Cata
         table.columns.push_back({row[0], {}, isSet(row[1]), isSet(row[2])});
         table.columns.back().sqliteType = row[4];
         if (!isSet(row[3])) continue;
-        table.autoKey = primary.columns.empty() && lowered(row[4]) == "integer" ? row[0] : "";
+        table.autoKey = primary.columns.empty() && lowerCase(row[4]) == "integer" ? row[0] : "";
         primary.columns.push_back(row[0]);
     }
     if (!primary.columns.empty()) table.indexes.push_back(primary);
@@ -304,14 +305,14 @@ const CatalogColumn* CatalogTable::column(const std::string& wanted) const
 {
     auto found = std::ranges::find(columns, wanted, &CatalogColumn::name);
     if (found == columns.end())
-        found = std::ranges::find(columns, lowered(wanted),
-                                  [](const CatalogColumn& one) { return lowered(one.name); });
+        found = std::ranges::find(columns, lowerCase(wanted),
+                                  [](const CatalogColumn& one) { return lowerCase(one.name); });
     return found == columns.end() ? nullptr : &*found;
 }
 
 Result<CatalogTable> readCatalogTable(SqlConnection& connection, const SqlTableName& name)
 {
-    CatalogTable table{.name = name.quoted ? name.table : lowered(name.table)};
+    CatalogTable table{.name = name.quoted ? name.table : lowerCase(name.table)};
     FS_TRY_STATUS(connection.dialect().isPostgres ? readPostgresTable(connection, name, table)
                                                   : readSqliteTable(connection, name, table));
     FS_TRY_STATUS(readKeySuffix(connection, table));

@@ -1,6 +1,7 @@
 #include "engine/connectors/sink/table_plan.h"
 
 #include "engine/common/base/error_reason.h"
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/sink/sql_values.h"
 #include "engine/connectors/sink/table_binding.h"
 
@@ -195,7 +196,7 @@ private:
     Result<std::string> ownRows()
     {
         for (const CatalogColumn& column : stored_.columns)
-            if (shapes_.record.has(TableRecord::kMarker, lowered(column.name)))
+            if (shapes_.record.has(TableRecord::kMarker, lowerCase(column.name)))
                 return " WHERE " + sqlName(column.name) + " IS NOT NULL";
         FS_TRY(const CatalogTable ledger, readLedger());
         if (!recorded(TableRecord::kLedger) || !ledger.exists)
@@ -242,8 +243,8 @@ private:
                 ? "deletes the job's " + countedRows(count) + " of table " + stored_.sql()
                 : "deletes all rows of table " + stored_.sql() + " (" + countedRows(count) + ')';
         const std::string others = listOf(stored_.columns, [this](const CatalogColumn& column) {
-            const bool own =
-                isWritten(column) || shapes_.record.has(TableRecord::kColumn, lowered(column.name));
+            const bool own = isWritten(column)
+                             || shapes_.record.has(TableRecord::kColumn, lowerCase(column.name));
             return own || column.generated ? "" : sqlName(column.name);
         });
         if (!others.empty()) plan_.deletions += ", including the values in " + others;
@@ -390,7 +391,7 @@ private:
     Status planRowTracking()
     {
         const SqlTable::Column* const marker = markerColumn();
-        if (marker != nullptr) plan_.record.add(TableRecord::kMarker, lowered(marker->name));
+        if (marker != nullptr) plan_.record.add(TableRecord::kMarker, lowerCase(marker->name));
         if (!shared_) return {};
         plan_.record.add(TableRecord::kShared);
         if (marker != nullptr || wanted_.key().empty()) return {};

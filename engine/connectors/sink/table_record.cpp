@@ -1,11 +1,12 @@
 #include "engine/connectors/sink/table_record.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/sink/sql_values.h"
 
 namespace foreshard {
 
 TableRecord::TableRecord(const std::string& records, const std::string& table)
-    : prefix_(sql_values::lowered(table) + '\t')
+    : prefix_(lowerCase(table) + '\t')
 {
     for (const std::string& line : sql_values::piecesOf(records, '\n'))
         if (line.starts_with(prefix_)) facts_.insert(line);

@@ -1,5 +1,6 @@
 #include "engine/connectors/sink/table_reshape.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/sink/sql_values.h"
 
 #include <algorithm>
@@ -12,7 +13,7 @@ using DdlList = std::vector<std::string>;
 
 bool isJobColumn(const TableShapes& shapes, const CatalogColumn& column)
 {
-    return shapes.record.has(TableRecord::kColumn, lowered(column.name));
+    return shapes.record.has(TableRecord::kColumn, lowerCase(column.name));
 }
 
 bool isUserColumn(const TableShapes& shapes, const SqlTable::Column& column)
@@ -31,7 +32,7 @@ const SqlTable::Column* successorOf(const TableShapes& shapes, const CatalogColu
 // Compares with the record instead of the catalog, so a type that the user has changed stays.
 bool keepsType(const TableShapes& shapes, const SqlTable::Column& column)
 {
-    return shapes.record.has(TableRecord::kType, lowered(declarationOf(column, shapes.dialect)));
+    return shapes.record.has(TableRecord::kType, lowerCase(declarationOf(column, shapes.dialect)));
 }
 
 bool keepsKey(const TableShapes& shapes)
@@ -217,8 +218,8 @@ void recordShape(const TableShapes& shapes, TableRecord& next)
 {
     for (const SqlTable::Column& column : shapes.wanted.columns) {
         if (isUserColumn(shapes, column)) continue;
-        next.add(TableRecord::kColumn, lowered(column.name));
-        next.add(TableRecord::kType, lowered(declarationOf(column, shapes.dialect)));
+        next.add(TableRecord::kColumn, lowerCase(column.name));
+        next.add(TableRecord::kType, lowerCase(declarationOf(column, shapes.dialect)));
     }
     next.add(TableRecord::kKey, columnList(shapes.wanted.key()));
     if (shapes.wanted.hasPrimaryKey) next.add(TableRecord::kPrimary);

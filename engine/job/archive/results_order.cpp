@@ -1,4 +1,5 @@
 // Which rows of a table are wanted, and which come first.
+#include "engine/common/base/letter_case.h"
 #include "engine/job/archive/results.h"
 #include "engine/job/archive/view_query.h"
 #include "engine/connectors/expression/expression.h"
@@ -162,7 +163,7 @@ Result<ResultOrder> parseOrder(const std::string& text, const std::vector<std::s
     auto found = std::find(header.begin(), header.end(), name);
     if (found == header.end())
         found = std::ranges::find_if(
-            header, [name](const std::string& column) { return equalIgnoringCase(column, name); });
+            header, [name](const std::string& column) { return sameName(column, name); });
     order.column = static_cast<std::size_t>(found - header.begin());
     if (found != header.end()) return order;
     std::string known;

@@ -78,12 +78,6 @@ Result<sql::Plan> planOfCondition(const sql::Output& view, const std::string& co
 
 }  // namespace
 
-bool equalIgnoringCase(std::string_view a, std::string_view b)
-{
-    const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
-    return std::ranges::equal(a, b, {}, lower, lower);
-}
-
 Status filterView(ResultTable& table, const std::string& condition)
 {
     FS_CHECK(table.isView());

@@ -10,6 +10,4 @@ Status filterView(ResultTable& table, const std::string& condition);
 // For each row, bytes that compare as the values of the column do; empty for NULL.
 std::vector<Bytes> viewSortKeys(const ResultTable& table, std::size_t column);
 
-bool equalIgnoringCase(std::string_view a, std::string_view b);
-
 }  // namespace foreshard

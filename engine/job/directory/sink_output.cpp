@@ -1,5 +1,6 @@
 #include "engine/job/directory/sink_output.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/job/directory/sink_name.h"
@@ -11,8 +12,7 @@ namespace {
 
 bool isNamedBy(const NamedOutput& output, const SinkUri& sink)
 {
-    if (!sink.output.empty())
-        return sql::lowerCaseWord(sink.output) == sql::lowerCaseWord(output.name);
+    if (!sink.output.empty()) return lowerCase(sink.output) == lowerCase(output.name);
     if (output.sinkUri.empty()) return false;
     const Result<SinkUri> table = resolveSinkUri(output.sinkUri);
     return table.ok() && isSameSink(table->uri, sink.uri);

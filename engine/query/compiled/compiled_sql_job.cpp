@@ -1,5 +1,6 @@
 #include "engine/query/compiled/compiled_sql_job.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/message.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/wire/column_codec.h"
@@ -193,8 +194,7 @@ public:
                 "the job keeps no results: INSERT INTO only writes to its sink: read the sink, "
                 "or add a CREATE MATERIALIZED VIEW"};
         for (std::size_t i = 0; i < results_.size(); ++i)
-            if (name.empty() || sql::lowerCaseWord(results_[i].name) == sql::lowerCaseWord(name))
-                return i;
+            if (name.empty() || lowerCase(results_[i].name) == lowerCase(name)) return i;
         return Error{Errc::kInvalid, "--view " + printable(name)
                                          + ": there is no such materialized view: the job "
                                          + nameAdvice(name, description_.viewNames())};

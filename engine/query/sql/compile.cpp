@@ -1,5 +1,6 @@
 #include "engine/query/sql/compile.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/query/sql/binding/bind_expression.h"
 #include "engine/query/sql/binding/bind_statement.h"
 #include "engine/query/sql/dialect.h"
@@ -92,9 +93,8 @@ std::vector<std::string> completionWords(const std::string& text)
     for (const planner::Tokens& tokens : statements)
         planner::addDeclaredNames(tokens, words);
     std::set<std::string> seen;
-    std::erase_if(words, [&](const std::string& word) {
-        return !seen.insert(planner::lowerCase(word)).second;
-    });
+    std::erase_if(words,
+                  [&](const std::string& word) { return !seen.insert(lowerCase(word)).second; });
     return words;
 }
 

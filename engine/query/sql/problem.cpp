@@ -2,14 +2,7 @@
 
 #include "engine/query/pipeline/sql_state.h"
 
-#include <algorithm>
-
 namespace foreshard::sql::planner {
-namespace {
-
-char lowerLetter(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
-}  // namespace
 
 Error located(TextPosition at, const Error& error)
 {
@@ -35,26 +28,6 @@ Error tooLargeAt(TextPosition at, const std::string& what, std::size_t limit,
     return withState(SqlState::kTooComplex,
                      invalidAt(at, what + " has more than " + std::to_string(limit) + " " + units)
                          .withAdvice("shorten it or split it"));
-}
-
-std::string lowerCase(std::string text)
-{
-    for (char& c : text)
-        c = lowerLetter(c);
-    return text;
-}
-
-std::string upperCase(std::string text)
-{
-    for (char& c : text)
-        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-    return text;
-}
-
-bool sameName(std::string_view a, std::string_view b)
-{
-    return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                      [](char x, char y) { return lowerLetter(x) == lowerLetter(y); });
 }
 
 std::string listText(const std::vector<std::string>& items)

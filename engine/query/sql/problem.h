@@ -1,5 +1,6 @@
 #pragma once
 // The compiler's errors and limits. A message begins with "LINE:COLUMN: ".
+#include "engine/common/base/letter_case.h"
 #include "engine/query/sql/compile.h"
 
 namespace foreshard::sql::planner {
@@ -35,9 +36,6 @@ inline Status located(TextPosition at, const Status& status)
     return status.ok() ? status : Status(located(at, status.error()));
 }
 
-std::string lowerCase(std::string text);
-std::string upperCase(std::string text);
-bool sameName(std::string_view a, std::string_view b);
 // Separated by commas.
 std::string listText(const std::vector<std::string>& items);
 

@@ -1,5 +1,6 @@
 #include "engine/server/catalog/catalog_session.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/server/catalog/statements.h"
 
 namespace foreshard::catalog {
@@ -135,7 +136,7 @@ public:
             if (in.accept({"drop"})) return runDrop(in, scope);
             if (in.accept({"refresh"})) return runRefresh(in, scope);
             return sql::planner::refusedAt(
-                in.peek().at, "the statement " + sql::planner::upperCase(in.peek().text),
+                in.peek().at, "the statement " + upperCase(in.peek().text),
                 "use CREATE, ALTER, DROP, INSERT, UPDATE, DELETE, COPY or TRUNCATE");
         });
     }

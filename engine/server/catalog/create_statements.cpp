@@ -1,3 +1,4 @@
+#include "engine/common/base/letter_case.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/model/password_text.h"
 #include "engine/query/lookup/lookup_tables.h"
@@ -67,7 +68,7 @@ public:
         const bool replaces = in_.accept({"or", "replace"});
         const std::optional<ObjectKind> kind = readObjectKind(in_);
         if (!kind)
-            return refusedAt(in_.peek().at, "CREATE " + sql::planner::upperCase(in_.peek().text),
+            return refusedAt(in_.peek().at, "CREATE " + upperCase(in_.peek().text),
                              "create a SCHEMA, TABLE, VIEW, MATERIALIZED VIEW, SINK, FUNCTION or "
                              "SECRET");
         const bool mayExist = in_.accept({"if", "not", "exists"});
@@ -156,7 +157,7 @@ private:
         for (std::size_t i = 0; i + 1 < words.size(); ++i)
             for (const CatalogObject& one : scope_.catalog.objects)
                 if (one.kind == ObjectKind::kFunction && words[i].isName() && words[i + 1].is("(")
-                    && pg::sameName(one.name, words[i].text))
+                    && sameName(one.name, words[i].text))
                     addRead(object_, one.id);
     }
 
@@ -167,7 +168,7 @@ private:
             const Tokens words = tokensOf(one.definition);
             for (std::size_t i = 0; i + 1 < words.size(); ++i)
                 if (words[i].isName() && words[i + 1].is("(")
-                    && pg::sameName(words[i].text, object_.name))
+                    && sameName(words[i].text, object_.name))
                     return refusedAt(
                         at_.at,
                         "hiding a built-in function that " + scope_.catalog.titleOf(one) + " calls",
@@ -223,7 +224,7 @@ private:
             return refusedAt(uri->at, "this uri in the catalog",
                              "write connector = 'postgres-cdc'");
         const Token* const connector = optionNamed(options_, "connector");
-        const std::string kind = connector == nullptr ? "" : pg::lowerCase(connector->text);
+        const std::string kind = connector == nullptr ? "" : lowerCase(connector->text);
         // The default would change with the object's name.
         if ((kind.starts_with("postgres") || kind == "sqlite")
             && optionNamed(options_, "table") == nullptr

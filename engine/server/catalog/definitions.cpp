@@ -1,5 +1,6 @@
 #include "engine/server/catalog/definitions.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/server/views/view_messages.h"
 
 #include <charconv>
@@ -40,8 +41,7 @@ Result<ColumnDefinition> readColumn(const Tokens& element, QueryWriter& kept)
             column.initial = in.takeUntil(constraints);
         } else if (!in.accept({"null"})) {
             return sql::planner::refusedAt(
-                in.peek().at,
-                sql::planner::upperCase(in.peek().text) + " in a table without a connector",
+                in.peek().at, upperCase(in.peek().text) + " in a table without a connector",
                 "use only NOT NULL, PRIMARY KEY and DEFAULT");
         }
     }
@@ -91,7 +91,7 @@ Result<WrittenOptions> readOptions(const Tokens& list)
         StatementReader in(item);
         std::string name;
         for (const Token& part : in.takeUntil({"="}))
-            name += pg::lowerCase(part.text);
+            name += lowerCase(part.text);
         FS_TRY_STATUS(in.expect({"="}));
         Tokens value = in.takeUntil({});
         if (value.size() != (value[0].is("secret") ? 3U : 2U) || name.empty())
@@ -183,8 +183,8 @@ std::string createStatementOf(const JobCatalog& catalog, const CatalogObject& ob
     const auto shown = [&catalog](const std::string& text) {
         return withNames(text, catalog, std::bind_front(qualifiedName, std::cref(catalog)));
     };
-    std::string text = "CREATE " + sql::planner::upperCase(nameOf(object.kind)) + ' '
-                       + qualifiedName(catalog, object);
+    std::string text =
+        "CREATE " + upperCase(nameOf(object.kind)) + ' ' + qualifiedName(catalog, object);
     if (object.kind == ObjectKind::kSchema) return text;
     if (object.kind == ObjectKind::kSecret) return text + " AS '***'";
     if (object.kind == ObjectKind::kFunction) return text + object.definition;
@@ -206,7 +206,7 @@ JobVersions shownVersionsOf(const JobCatalog& catalog, const CatalogObject& obje
     JobVersions versions = object.versions;
     for (JobVersion& version : versions)
         version.sql =
-            "CREATE OR REPLACE " + sql::planner::upperCase(nameOf(object.kind)) + ' '
+            "CREATE OR REPLACE " + upperCase(nameOf(object.kind)) + ' '
             + qualifiedName(catalog, object) + ' '
             + withNames(version.sql, catalog, std::bind_front(qualifiedName, std::cref(catalog)));
     return versions;

@@ -1,5 +1,6 @@
 #include "engine/server/catalog/job_definition.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/rows/key_hash.h"
 
 #include <charconv>
@@ -36,19 +37,19 @@ std::map<ObjectId, std::string> namesInJob(const std::vector<const CatalogObject
     std::multiset<std::string> taken;
     for (const CatalogObject* const object : objects) {
         if (nameGroupOf(object->kind) != ObjectKind::kTable) continue;
-        taken.insert(pg::lowerCase(object->name));
+        taken.insert(lowerCase(object->name));
         const Tokens words = tokensOf(object->definition);
         for (std::size_t i = 1; i + 2 < words.size() && object->kind != ObjectKind::kTable; ++i)
             if (pg::isAnyOf(words[i - 1], {"with", "recursive", ","})
                 && pg::isAnyOf(words[i + 1], {"as", "("}))
-                taken.insert(pg::lowerCase(words[i].text));
+                taken.insert(lowerCase(words[i].text));
     }
     std::map<ObjectId, std::string> names;
     for (const CatalogObject* const object : objects) {
         std::string name = object->name;
         const auto isOdd = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) == 0; };
         std::ranges::replace_if(name, isOdd, '_');
-        if (name != object->name || taken.count(pg::lowerCase(name)) > 1)
+        if (name != object->name || taken.count(lowerCase(name)) > 1)
             name = name.substr(0, kKeptNameBytes) + '_' + std::to_string(object->id);
         names[object->id] = std::move(name);
     }
@@ -112,7 +113,7 @@ private:
             std::string flag = name;
             std::ranges::replace(flag, '_', '-');
             if (std::ranges::count(kFlagOptions, name) > 0) job_.flags[flag] = text;
-            if (name == "rewrite") FS_TRY_STATUS(takeRewrite(object, pg::lowerCase(text)));
+            if (name == "rewrite") FS_TRY_STATUS(takeRewrite(object, lowerCase(text)));
             if (name != "partitions") continue;
             const char* const end = text.data() + text.size();
             if (std::from_chars(text.data(), end, job_.partitions = 0).ptr != end
@@ -150,7 +151,7 @@ private:
         const Token* const connector = optionNamed(written, "connector");
         const Token* const url = optionNamed(written, "url");
         // Each job has its own slot in each database, under a name by which it can be dropped.
-        if (connector != nullptr && url != nullptr && pg::sameName(connector->text, "postgres-cdc"))
+        if (connector != nullptr && url != nullptr && sameName(connector->text, "postgres-cdc"))
             options +=
                 ", slot = 'foreshard_" + std::to_string(generation_ ^ textHash(url->text)) + '\'';
         job_.sql += "CREATE TABLE " + nameOf(table) + (columns.empty() ? "" : " (" + columns + ')')

@@ -1,3 +1,4 @@
+#include "engine/common/base/letter_case.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/model/job/event_time.h"
 #include "engine/server/catalog/statements.h"
@@ -27,7 +28,7 @@ Result<const CatalogObject*> readObjectOfKind(StatementReader& in, ObjectKind ki
     else if (object->kind != kind && !(takesViewForTable && kind == ObjectKind::kTable))
         return errorAt(at, SqlState::kWrongObjectType,
                        scope.catalog.titleOf(*object) + " is not a " + nameOf(kind),
-                       "write " + sql::planner::upperCase(nameOf(object->kind)) + " instead");
+                       "write " + upperCase(nameOf(object->kind)) + " instead");
     return object;
 }
 

@@ -1,5 +1,6 @@
 #include "engine/server/catalog/row_builder.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/query/pipeline/packed_row.h"
 
 namespace foreshard::catalog {
@@ -10,7 +11,7 @@ constexpr std::size_t kExpressionsPerQuery = 50;
 bool differsForEachRow(const Tokens& expression)
 {
     return std::ranges::any_of(expression, [](const Token& token) {
-        const std::string name = token.isName() ? pg::lowerCase(token.text) : "";
+        const std::string name = token.isName() ? lowerCase(token.text) : "";
         return name.find("rand") != std::string::npos || name.starts_with("uuid");
     });
 }
@@ -62,7 +63,7 @@ Result<std::size_t> RowBuilder::columnNamed(const std::string& name, const Token
     const sql::Fields& fields = codec_.table().columns;
     std::vector<std::string> names;
     for (const sql::Field& field : fields) {
-        if (pg::sameName(field.name, name)) return names.size();
+        if (sameName(field.name, name)) return names.size();
         names.push_back(field.name);
     }
     return errorAt(at, SqlState::kUndefinedColumn, "the table has no column \"" + name + '"',

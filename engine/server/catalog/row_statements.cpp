@@ -1,3 +1,4 @@
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/rows/key_hash.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/server/catalog/row_builder.h"
@@ -127,8 +128,8 @@ Result<Conflict> readConflict(StatementReader& in, const RowBuilder& rows)
         const Token& column = in.peek();
         FS_TRY(const std::string name, in.name());
         FS_TRY(conflict.replaced.emplace_back(), rows.columnNamed(name, column));
-        if (!in.accept({"=", "excluded", "."}) || !pg::sameName(in.peek().text, name)
-            || !in.name().ok() || !(in.isAtEnd() || pg::isAnyOf(in.peek(), {",", "returning"})))
+        if (!in.accept({"=", "excluded", "."}) || !sameName(in.peek().text, name) || !in.name().ok()
+            || !(in.isAtEnd() || pg::isAnyOf(in.peek(), {",", "returning"})))
             return refusedAt(column.at, "this assignment",
                              "write column = EXCLUDED.column, or use UPDATE");
     } while (in.accept({","}));

@@ -1,5 +1,6 @@
 #include "engine/server/catalog/statement_scope.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/env/real/system_random.h"
 #include "engine/server/views/view_messages.h"
 
@@ -29,7 +30,7 @@ Result<std::vector<ObjectId>> schemasOf(const std::vector<std::string>& parts, O
                                         const pg::NameScope& names, const Token& at)
 {
     if (parts.size() > (kind == ObjectKind::kSchema ? 1U : 3U)
-        || (parts.size() == 3 && !pg::sameName(parts[0], names.database)))
+        || (parts.size() == 3 && !sameName(parts[0], names.database)))
         return errorAt(at, SqlState::kSyntaxError, "the name is not in database " + names.database,
                        "omit its first part");
     if (kind == ObjectKind::kSchema) return std::vector<ObjectId>{0};
@@ -154,13 +155,13 @@ std::optional<ObjectKind> readObjectKind(StatementReader& in)
 {
     if (in.accept({"materialized", "view"})) return ObjectKind::kMaterializedView;
     if (in.accept({"source"})) return ObjectKind::kTable;
-    const std::optional<ObjectKind> kind = named<ObjectKind>(pg::lowerCase(in.peek().text));
+    const std::optional<ObjectKind> kind = named<ObjectKind>(lowerCase(in.peek().text));
     return kind && in.accept({nameOf(*kind)}) ? kind : std::nullopt;
 }
 
 std::string tagOf(const std::string& verb, ObjectKind kind)
 {
-    return sql::planner::upperCase(verb + ' ' + nameOf(kind));
+    return upperCase(verb + ' ' + nameOf(kind));
 }
 
 }  // namespace foreshard::catalog

@@ -1,5 +1,7 @@
 #include "engine/server/catalog/statement_text.h"
 
+#include "engine/common/base/letter_case.h"
+
 namespace foreshard::catalog {
 
 Error errorAt(const Token& token, SqlState state, const std::string& problem,
@@ -23,7 +25,7 @@ Status StatementReader::expect(Words words)
     std::string text;
     for (const std::string_view word : words)
         text.append(text.empty() ? "" : " ").append(word);
-    return unexpected(sql::planner::upperCase(text));
+    return unexpected(upperCase(text));
 }
 
 Status StatementReader::expectEnd() const

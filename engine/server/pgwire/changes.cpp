@@ -1,5 +1,6 @@
 #include "engine/server/pgwire/changes.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/query/pipeline/sql_state.h"
 
 namespace foreshard::pg {
@@ -18,7 +19,7 @@ bool Changes::shows(const Tokens& statement) const
 
 Status Changes::checkAllowed(const std::string& verb, const Settings& settings) const
 {
-    const Error refused{Errc::kReadOnly, "cannot execute " + sql::planner::upperCase(verb)};
+    const Error refused{Errc::kReadOnly, "cannot execute " + upperCase(verb)};
     if (session_ == nullptr)
         return refused.withSuffix(": the server is read-only: change the job or its input");
     if (!isOperator_)

@@ -1,5 +1,6 @@
 #include "engine/server/pgwire/commands.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/server/pgwire/catalog/system_tables.h"
@@ -8,7 +9,6 @@ namespace foreshard::pg {
 namespace {
 
 using sql::planner::refusedAt;
-using sql::planner::upperCase;
 
 constexpr std::size_t kPreparedBytesMax = 16U << 20U;
 constexpr std::size_t kPortalsMax = 32;

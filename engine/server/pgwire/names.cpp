@@ -129,7 +129,7 @@ std::vector<std::string> searchPathOf(std::string_view setting, const std::strin
         else if (c == ',')
             schemas.emplace_back();
         else if (c != ' ')
-            schemas.back() += lowerCase({c});
+            schemas.back() += lowerLetter(c);
     }
     std::erase(schemas, "");
     std::ranges::replace(schemas, std::string("$user"), user);

@@ -1,5 +1,6 @@
 #pragma once
 // Helpers for reading statements as tokens, without the parser. Pure.
+#include "engine/common/base/letter_case.h"
 #include "engine/query/sql/tokens.h"
 
 #include <algorithm>
@@ -8,8 +9,6 @@ namespace foreshard::pg {
 
 using sql::planner::closingToken;
 using sql::planner::inQuotes;
-using sql::planner::lowerCase;
-using sql::planner::sameName;
 using sql::planner::Token;
 using sql::planner::Tokens;
 using Words = std::initializer_list<std::string_view>;

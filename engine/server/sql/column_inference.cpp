@@ -1,5 +1,6 @@
 #include "engine/server/sql/column_inference.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/rows/output_layout.h"
 #include "engine/connectors/parquet/parquet_dataset.h"
@@ -208,7 +209,7 @@ std::string writtenName(const std::string& name)
 
 std::string writtenColumn(const sql::Field& column)
 {
-    const bool hasCapitals = sql::lowerCaseWord(column.name) != column.name;
+    const bool hasCapitals = lowerCase(column.name) != column.name;
     std::string text = hasCapitals ? sql::quotedWord(column.name, '"') : writtenName(column.name);
     const std::string type = ' ' + sql::typeText(column.type);
     const char* copied = type.data();

@@ -1,5 +1,6 @@
 #include "engine/server/sql/flag_expression.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/query/pipeline/table/sql_words.h"
 
 #include <cctype>
@@ -10,7 +11,7 @@ namespace {
 // `list` has a space before and after each word.
 bool isAmong(std::string_view word, std::string_view list)
 {
-    return list.find(' ' + sql::lowerCaseWord(word) + ' ') != std::string_view::npos;
+    return list.find(' ' + lowerCase(word) + ' ') != std::string_view::npos;
 }
 
 bool startsNumber(std::string_view word) { return word.find_first_of("0123456789-.") == 0; }

@@ -1,5 +1,6 @@
 #include "engine/server/sql/login_files.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/query/sql/tokens.h"
 
@@ -34,7 +35,7 @@ std::set<std::string> loginFilesOf(const std::string& text)
             inOptions = inOptions || (tokens[i - 1].is("with") && tokens[i].is("("));
             if (!inOptions || !tokens[i - 1].is("=")) continue;
             const std::string file =
-                loginFileOfOption(sql::planner::lowerCase(tokens[i - 2].text), tokens[i].text);
+                loginFileOfOption(lowerCase(tokens[i - 2].text), tokens[i].text);
             if (file.starts_with('/') && file.find("${") == std::string::npos) files.insert(file);
         }
     }

@@ -1,5 +1,6 @@
 #include "engine/server/tables/row_codec.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/broker/whole_writes.h"
 #include "engine/connectors/format/readable.h"
@@ -47,7 +48,7 @@ bool hasWrittenOffset(BytesView time)
 
 bool RowCodec::isStorableName(const std::string& name)
 {
-    const std::string lower = sql::planner::lowerCase(name);
+    const std::string lower = lowerCase(name);
     constexpr auto kReserved =
         std::to_array<BytesView>({"_write", "_tombstone", "_topic", "_partition", "_offset", "_key",
                                   "_key_hex", "_subject", "_timestamp"});

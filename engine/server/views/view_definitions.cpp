@@ -1,5 +1,6 @@
 #include "engine/server/views/view_definitions.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/query/sql/tokens.h"
 
 #include <algorithm>
@@ -47,7 +48,7 @@ sql::Options viewDefinitionsIn(std::string_view job)
         if (!verb.is("create") || !statement[1].is("materialized")) continue;
         // The name comes before the list of columns, or else before AS.
         if (const auto as = find("as"); as != words.end())
-            definitions[sql::planner::lowerCase(std::min(as, find("("))[-1].text)] =
+            definitions[lowerCase(std::min(as, find("("))[-1].text)] =
                 queryText({as + 1, words.end()});
     }
     return definitions;

@@ -1,5 +1,6 @@
 #include "engine/server/views/view_messages.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/wire/varint.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/sql/problem.h"
@@ -120,8 +121,7 @@ std::vector<sql::Output> decodeViews(BytesView bytes)
         const BytesView name = reader.takeBytes(takeVarint(reader));
         const BytesView query = reader.takeBytes(takeVarint(reader));
         for (sql::Output& view : views)
-            if (reader.ok() && sql::planner::sameName(view.name, name))
-                view.options["query"] = query;
+            if (reader.ok() && sameName(view.name, name)) view.options["query"] = query;
     }
     return views;
 }

@@ -1,17 +1,14 @@
 // Text files as a source and as a sink.
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/connectors/all_connectors.h"
 #include "engine/common/model/connectors/shared_options.h"
-
-#include <cctype>
 
 namespace foreshard {
 namespace {
 
 std::string extensionOf(const std::string& path)
 {
-    std::string extension = path.substr(path.rfind('.') + 1);
-    for (char& c : extension)
-        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    std::string extension = lowerCase(path.substr(path.rfind('.') + 1));
     const bool compressed =
         extension == "gz" || extension == "zst" || extension == "bz2" || extension == "xz";
     return compressed && extension.size() < path.size()

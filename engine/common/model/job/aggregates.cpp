@@ -1,5 +1,6 @@
 #include "engine/common/model/job/aggregates.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/job/job_rules.h"
 #include "engine/common/model/plain_text.h"
 
@@ -29,14 +30,6 @@ BytesView trimmed(BytesView text)
     return text.substr(first, text.find_last_not_of(" \t") - first + 1);
 }
 
-std::string inLowerCase(BytesView text)
-{
-    std::string lower(text);
-    for (char& c : lower)
-        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return lower;
-}
-
 // The first `wanted` outside of quotes and parentheses; a parenthesis that closes them counts.
 // Single quotes count only after a call's arguments: a field name may contain an apostrophe.
 std::size_t findOutside(BytesView text, char wanted, bool inCondition = false)
@@ -54,7 +47,7 @@ std::size_t findOutside(BytesView text, char wanted, bool inCondition = false)
         if (c == ')') --open;
         if (open > 0) continue;
         if (c == wanted) return at;
-        inCondition = inCondition || inLowerCase(text.substr(at, 7)) == " filter";
+        inCondition = inCondition || lowerCase(text.substr(at, 7)) == " filter";
     }
     return BytesView::npos;
 }
@@ -72,7 +65,7 @@ BytesView nextCall(BytesView& list)
 bool takeKeyword(BytesView& text, BytesView keyword)
 {
     const BytesView rest = text.substr(std::min(text.size(), keyword.size()));
-    if (inLowerCase(text.substr(0, keyword.size())) != keyword || rest.find_first_of(" (\"") != 0)
+    if (lowerCase(text.substr(0, keyword.size())) != keyword || rest.find_first_of(" (\"") != 0)
         return false;
     text = trimmed(rest);
     return true;
@@ -105,7 +98,7 @@ struct CallParts {
 Result<CallParts> partsOf(BytesView text)
 {
     const std::size_t nameEnd = std::min(text.find_first_of(" ("), text.size());
-    CallParts parts{inLowerCase(text.substr(0, nameEnd))};
+    CallParts parts{lowerCase(text.substr(0, nameEnd))};
     BytesView rest = trimmed(text.substr(nameEnd));
     if (rest.starts_with('(')) {
         const std::size_t close = std::min(findOutside(rest, ')'), rest.rfind(')'));

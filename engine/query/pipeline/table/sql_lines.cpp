@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/table/sql_lines.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/query/pipeline/table/sql_words.h"
 
 #include <algorithm>
@@ -29,7 +30,7 @@ std::vector<PlacedWord> placedWordsOf(std::string_view text)
             continue;
         }
         if (statementLine == 0) statementLine = line;
-        words.push_back({lowerCaseWord(unquotedWord(word)), line, statementLine});
+        words.push_back({lowerCase(unquotedWord(word)), line, statementLine});
     }
     return words;
 }
@@ -50,7 +51,7 @@ void locateStages(std::string_view text, std::vector<StageSnapshot>& stages)
     for (std::size_t i = stages.size(); i-- > 0;) {
         StageSnapshot& stage = stages[i];
         if (!stage.output.empty()) {
-            const auto found = statements.find(lowerCaseWord(stage.output));
+            const auto found = statements.find(lowerCase(stage.output));
             stage.line = found == statements.end() ? lastQuery : found->second;
         }
         for (const StageInputSnapshot& input : stage.inputs)

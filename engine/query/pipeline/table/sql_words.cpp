@@ -64,14 +64,6 @@ std::vector<std::string_view> wordsOfSql(std::string_view text)
     return words;
 }
 
-std::string lowerCaseWord(std::string_view word)
-{
-    std::string lower(word);
-    for (char& c : lower)
-        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    return lower;
-}
-
 std::string unquotedWord(std::string_view word)
 {
     if (word.size() < 2 || !isQuoteByte(word[0])) return std::string(word);

@@ -10,7 +10,6 @@ namespace foreshard::sql {
 // except hints.
 std::vector<std::string_view> wordsOfSql(std::string_view text);
 
-std::string lowerCaseWord(std::string_view word);
 // Without the quotes around it, if it has any.
 std::string unquotedWord(std::string_view word);
 std::string quotedWord(std::string_view text, char quote);

@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/table/stored_plan.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/password_text.h"
 #include "engine/connectors/format/database_changes.h"
@@ -32,7 +33,7 @@ SplitStatements splitOptions(std::string_view text)
     SplitStatements split;
     bool inTable = false;
     for (std::size_t i = 0; i < words.size(); ++i) {
-        const std::string word = lowerCaseWord(words[i]);
+        const std::string word = lowerCase(words[i]);
         inTable = word != ";" && (inTable || word == "table");
         if (word != ";") split.words.push_back(words[i]);
         if (!inTable || word != "with" || i + 1 == words.size() || words[i + 1] != "(") continue;
@@ -49,7 +50,7 @@ SplitStatements splitOptions(std::string_view text)
             else if (inValue)
                 split.options.push_back({name, words[i], mistyped || mayContainPassword(name)});
             else
-                name += lowerCaseWord(unquotedWord(words[i]));
+                name += lowerCase(unquotedWord(words[i]));
         }
     }
     return split;
@@ -211,13 +212,13 @@ std::vector<std::string_view> definitionOf(std::string_view text, const std::str
     std::vector<const char*> ends = {text.begin()};
     for (const std::string_view word : wordsOfSql(text))
         if (word == ";") ends.push_back(word.end());
-    std::set<std::string> used = {lowerCaseWord(output)};
+    std::set<std::string> used = {lowerCase(output)};
     std::vector<std::string_view> all;
     bool isFound = false;
     for (ends.push_back(text.end()); ends.size() > 1; ends.pop_back()) {
         const auto words = comparableWords({ends[ends.size() - 2], ends.back()});
         std::vector<std::string> lower(words.size());
-        std::ranges::transform(words, lower.begin(), lowerCaseWord);
+        std::ranges::transform(words, lower.begin(), lowerCase);
         if (words.size() < 2) continue;
         const std::vector<std::string> names = definedNames(lower);
         const auto isUsed = [&used](const std::string& name) { return used.contains(name); };
@@ -276,9 +277,7 @@ std::string optionWithPassword(const std::string& text)
 {
     for (const auto& [name, word, hasValueInName] : splitOptions(text).options) {
         if (!mustBeHidden(name, unquotedWord(word))) continue;
-        std::string value = unquotedWord(word);
-        for (char& c : value)
-            c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+        const std::string value = lowerCase(unquotedWord(word));
         if ((holdsSecret(name) && value.find("${") == std::string::npos)
             || hasSecretParameter(value) || hasSecretParameter(percentDecoded(value))
             || hasSecretLogin(value))
@@ -356,8 +355,7 @@ bool setsConsistency(const Plan& plan)
 {
     const std::vector<std::string_view> words = wordsOfSql(plan.text);
     const auto isSetting = [](std::string_view first, std::string_view second) {
-        return lowerCaseWord(first) == "set"
-               && lowerCaseWord(unquotedWord(second)) == "consistency";
+        return lowerCase(first) == "set" && lowerCase(unquotedWord(second)) == "consistency";
     };
     return std::ranges::adjacent_find(words, isSetting) != words.end();
 }

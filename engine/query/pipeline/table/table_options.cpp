@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/table/table_options.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/connectors/table_option_reader.h"
 #include "engine/common/model/job/job_rules.h"
 #include "engine/connectors/format/database_changes.h"
@@ -51,7 +52,7 @@ Result<std::int64_t> idleOfTable(const Options& options)
 
 Result<std::string> sinkOfTable(const Options& options, const std::string& name)
 {
-    TableOptionReader reader(options, ConnectorRole::kSink, lowerCaseWord(name), nearestName);
+    TableOptionReader reader(options, ConnectorRole::kSink, lowerCase(name), nearestName);
     std::string uri = reader.address();
     reader.moveTo(uri, {"mode"});
     FS_TRY_STATUS(reader.finish());
