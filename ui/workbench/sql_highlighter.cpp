@@ -2,6 +2,10 @@
 
 #include "ui/workbench/sql_tokens.h"
 
+#include <algorithm>
+#include <climits>
+#include <memory>
+
 namespace foreshard::ui {
 namespace {
 
@@ -21,6 +25,18 @@ bool isHighlightedKeyword(QStringView word)
     return kKeywords.contains(word, Qt::CaseInsensitive);
 }
 
+// The quote or comments that are open at the end of a line.
+struct OpenDelimiters final : QTextBlockUserData {
+    explicit OpenDelimiters(QString delimiters) : text(std::move(delimiters)) {}
+    QString text;
+};
+
+QString delimitersOpenAfter(const QTextBlock& line)
+{
+    const auto* const open = dynamic_cast<const OpenDelimiters*>(line.userData());
+    return open != nullptr ? open->text : QString();
+}
+
 }  // namespace
 
 SqlHighlighter::SqlHighlighter(const Theme& theme, QTextDocument* document)
@@ -33,22 +49,26 @@ void SqlHighlighter::highlightBlock(const QString& text)
 {
     using Kind = SqlToken::Kind;
     const Tokens& colours = theme_.tokens();
-    setCurrentBlockState(0);
-    for (const SqlToken& token :
-         tokensOfSql(text, static_cast<Kind>(std::max(0, previousBlockState())))) {
+    const QString inherited = delimitersOpenAfter(currentBlock().previous());
+    const QString line = inherited + text;
+    const std::vector<SqlToken> tokens = tokensOfSql(line);
+    for (const SqlToken& token : tokens) {
         QTextCharFormat look;
         if (token.kind == Kind::kComment) look.setForeground(colours.textSoft);
-        if (token.kind == Kind::kText) look.setForeground(colours.loadLow);
+        if (token.kind == Kind::kString) look.setForeground(colours.loadLow);
         if (token.kind == Kind::kNumber) look.setForeground(colours.predicted);
         if (token.kind == Kind::kWord && isHighlightedKeyword(token.text)) {
             look.setForeground(colours.accent);
             look.setFontWeight(QFont::Bold);
         }
-        if (token.unclosed) setCurrentBlockState(static_cast<int>(token.kind));
-        if (!token.text.isEmpty())
-            setFormat(static_cast<int>(token.text.data() - text.data()),
-                      static_cast<int>(token.text.size()), look);
+        const qsizetype end = token.text.end() - line.constData() - inherited.size();
+        const qsizetype begin = std::max<qsizetype>(0, end - token.text.size());
+        setFormat(static_cast<int>(begin), static_cast<int>(end - begin), look);
     }
+    const QString open = tokens.empty() ? QString() : openDelimitersOf(tokens.back());
+    setCurrentBlockUserData(std::make_unique<OpenDelimiters>(open).release());
+    // Qt highlights the next line again if this number changes.
+    setCurrentBlockState(static_cast<int>(qHash(open) % INT_MAX));
 }
 
 }  // namespace foreshard::ui

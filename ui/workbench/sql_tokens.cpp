@@ -3,52 +3,9 @@
 namespace foreshard::ui {
 namespace {
 
-using SqlKind = SqlToken::Kind;
-
-SqlToken enclosedToken(QStringView sql, SqlKind kind, qsizetype from)
+SqlLexeme firstLexemeOf(QStringView sql)
 {
-    const QStringView closing = kind == SqlKind::kComment ? u"*/"
-                                : kind == SqlKind::kText  ? u"'"
-                                                          : u"\"";
-    const qsizetype end = sql.indexOf(closing, from);
-    return {kind, end < 0 ? sql : sql.first(end + closing.size()), end < 0};
-}
-
-// The length of E'...', $$...$$, $tag$...$tag$ or `...`; 0 if `sql` begins with no complete one.
-qsizetype specialQuoteLength(QStringView sql)
-{
-    if (sql[0] == u'`') return sql.indexOf(u'`', 1) + 1;
-    if (sql.startsWith(u"e'", Qt::CaseInsensitive)) {
-        for (qsizetype at = 2; at < sql.size(); ++at) {
-            if (sql[at] == u'\\' || sql.mid(at).startsWith(u"''"))
-                ++at;
-            else if (sql[at] == u'\'')
-                return at + 1;
-        }
-    }
-    if (sql[0] != u'$') return 0;
-    qsizetype size = 1;
-    while (size < sql.size() && (sql[size].isLetterOrNumber() || sql[size] == u'_'))
-        ++size;
-    if (!sql.mid(size++).startsWith(u'$')) return 0;
-    const qsizetype end = sql.indexOf(sql.first(size), size);
-    return end < 0 ? 0 : end + size;
-}
-
-SqlToken firstToken(QStringView sql)
-{
-    if (const qsizetype length = specialQuoteLength(sql); length > 0)
-        return {sql[0] == u'`' ? SqlKind::kQuotedName : SqlKind::kText, sql.first(length)};
-    if (sql.startsWith(u"--")) return {SqlKind::kComment, sql.left(sql.indexOf(u'\n'))};
-    if (sql.startsWith(u"/*")) return enclosedToken(sql, SqlKind::kComment, 2);
-    if (sql[0] == u'\'') return enclosedToken(sql, SqlKind::kText, 1);
-    if (sql[0] == u'"') return enclosedToken(sql, SqlKind::kQuotedName, 1);
-    const bool number = sql[0].isDigit();
-    qsizetype end = 0;
-    while (end < sql.size() && (sql[end].isLetterOrNumber() || sql[end] == (number ? u'.' : u'_')))
-        ++end;
-    if (end == 0) return {SqlKind::kSymbol, sql.first(1)};
-    return {number ? SqlKind::kNumber : SqlKind::kWord, sql.first(end)};
+    return firstSqlLexeme(std::u16string_view(sql.utf16(), static_cast<std::size_t>(sql.size())));
 }
 
 // The part of a quoted value from its relative path on; empty if it has none.
@@ -67,20 +24,32 @@ QStringView relativePathIn(QStringView option, QStringView value)
 
 }  // namespace
 
-std::vector<SqlToken> tokensOfSql(QStringView sql, SqlToken::Kind inside)
+std::vector<SqlToken> tokensOfSql(QStringView sql)
 {
     std::vector<SqlToken> tokens;
-    if (inside != SqlKind::kSymbol)
-        sql = sql.mid(tokens.emplace_back(enclosedToken(sql, inside, 0)).text.size());
-    while (!sql.isEmpty())
-        sql = sql.mid(sql[0].isSpace() ? 1 : tokens.emplace_back(firstToken(sql)).text.size());
+    while (!sql.isEmpty()) {
+        const SqlLexeme lexeme = firstLexemeOf(sql);
+        const auto length = static_cast<qsizetype>(lexeme.length);
+        if (lexeme.kind != SqlToken::Kind::kSpace)
+            tokens.push_back({lexeme.kind, sql.first(length)});
+        sql = sql.mid(length);
+    }
     return tokens;
+}
+
+QString openDelimitersOf(const SqlToken& token)
+{
+    const SqlLexeme lexeme = firstLexemeOf(token.text);
+    return token.text.first(static_cast<qsizetype>(lexeme.opening))
+        .toString()
+        .repeated(static_cast<qsizetype>(lexeme.unclosed));
 }
 
 QString withAbsolutePaths(const QString& sql, const QDir& folder)
 {
     std::vector<SqlToken> tokens = tokensOfSql(sql);
-    std::erase_if(tokens, [](const SqlToken& token) { return token.kind == SqlKind::kComment; });
+    std::erase_if(tokens,
+                  [](const SqlToken& token) { return token.kind == SqlToken::Kind::kComment; });
     QString resolved = sql;
     bool inOptions = false;
     for (std::size_t i = 2; i < tokens.size(); ++i) {

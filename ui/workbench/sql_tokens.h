@@ -1,5 +1,7 @@
 #pragma once
 // Splits SQL that may be unfinished into tokens, for the editor. Pure.
+#include "engine/common/model/job/sql_lexer.h"
+
 #include <QDir>
 #include <QString>
 
@@ -8,21 +10,16 @@
 namespace foreshard::ui {
 
 struct SqlToken {
-    enum class Kind : std::uint8_t {
-        kSymbol,
-        kWord,
-        kNumber,
-        kText,
-        kQuotedName,
-        kComment
-    };
+    using Kind = SqlLexeme::Kind;
     Kind kind = Kind::kSymbol;
     QStringView text;
-    bool unclosed = false;  // a quote or block comment that continues after the end
 };
 
-// `inside`: the kind of the unclosed token that `sql` continues, or kSymbol.
-std::vector<SqlToken> tokensOfSql(QStringView sql, SqlToken::Kind inside = SqlToken::Kind::kSymbol);
+// Spaces are omitted.
+std::vector<SqlToken> tokensOfSql(QStringView sql);
+
+// The delimiters that an unclosed quote or comment leaves open; empty for any other token.
+QString openDelimitersOf(const SqlToken& token);
 
 // Resolves the paths in table options, so that a job does not depend on where it is started.
 QString withAbsolutePaths(const QString& sql, const QDir& folder);

@@ -4,6 +4,7 @@
 #include "app/console/workbench/time_survey.h"
 #include "engine/common/base/letter_case.h"
 #include "engine/common/model/connectors/registry.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/table/sql_words.h"
 #include "engine/server/sql/column_inference.h"
@@ -59,10 +60,10 @@ std::string createStatement(const std::string& name, const ListedTable& table)
     options.reserve(table.options.size());
     for (auto [option, value] : table.options) {
         if (option == "null" || option.find('.') != std::string::npos)
-            option = sql::quotedWord(option, '\'');
+            option = inQuotes(option, '\'');
         else
             std::ranges::replace(option, '-', '_');
-        options.push_back(option + " = " + sql::quotedWord(value, '\''));
+        options.push_back(option + " = " + inQuotes(value, '\''));
     }
     std::string text = "CREATE TABLE " + name;
     text = table.columns.empty() ? text + '\n'

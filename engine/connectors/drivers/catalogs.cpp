@@ -1,5 +1,6 @@
 #include "engine/connectors/drivers/catalogs.h"
 
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/connectors/broker/broker_listing.h"
 #include "engine/connectors/drivers/driver.h"
 #include "engine/connectors/drivers/parameters.h"
@@ -111,7 +112,7 @@ Result<ListedTable> sqliteTable(const std::string& uri, const std::string& name,
         WHEN type LIKE 'DECIMAL%' OR type LIKE 'NUMERIC%' THEN 'NUMERIC'
         WHEN type LIKE 'DATETIME%' OR type LIKE 'TIMESTAMP%' THEN 'TIMESTAMPTZ'
         WHEN type LIKE 'DATE' THEN 'DATE' ELSE 'TEXT' END AS line FROM pragma_table_info)";
-    FS_TRY(table.columns, askSqlite(uri, columns + '(' + cdc::sqlQuoted(name, '\'') + ')'));
+    FS_TRY(table.columns, askSqlite(uri, columns + '(' + inQuotes(name, '\'') + ')'));
     if (table.columns.empty())
         return Error{Errc::kNotFound, "the database has no such table: refresh the list"};
     return table;

@@ -1,5 +1,6 @@
 #include "engine/connectors/postgres/change_reader.h"
 
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/postgres/history_proof.h"
 #include "engine/connectors/postgres/slot_keeper.h"
@@ -171,10 +172,10 @@ Status ChangeReader::startStream()
 {
     FS_TRY_STATUS(slot_.survey());
     const HistoryProof proof(position_, slot_.confirmed());
-    FS_TRY_STATUS(stream_.rows("START_REPLICATION SLOT " + sqlQuoted(position_.slot, '"')
+    FS_TRY_STATUS(stream_.rows("START_REPLICATION SLOT " + inQuotes(position_.slot, '"')
                                + " LOGICAL " + lsnText(proof.start())
                                + " (proto_version '1', publication_names "
-                               + sqlQuoted(sqlQuoted(state_.publication(), '"'), '\'') + ')'));
+                               + inQuotes(inQuotes(state_.publication(), '"'), '\'') + ')'));
     FS_TRY_STATUS(survey());
     if (slot_.confirmed() > proof.start())
         return Error{Errc::kUnavailable, "another connection has just read slot " + position_.slot};

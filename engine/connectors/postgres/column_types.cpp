@@ -1,5 +1,6 @@
 #include "engine/connectors/postgres/column_types.h"
 
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/connectors/postgres/database_table.h"
 
 #include <algorithm>
@@ -17,7 +18,7 @@ std::string enumTypeOf(const std::vector<std::string>& labels, std::size_t count
 {
     std::string type = "OPEN_ENUM(";
     for (std::size_t i = 0; i < count; ++i)
-        type.append(i == 0 ? "" : ", ") += sqlQuoted(labels[i], '\'');
+        type.append(i == 0 ? "" : ", ") += inQuotes(labels[i], '\'');
     return type + ')';
 }
 
@@ -62,7 +63,7 @@ std::string elementTypeOf(const TableColumn& column)
         return names.find(' ' + name + ' ') != BytesView::npos;
     };
     if (!column.isDeterministic)
-        return "INCOMPARABLE(" + sqlQuoted(name + " with a nondeterministic collation", '\'') + ')';
+        return "INCOMPARABLE(" + inQuotes(name + " with a nondeterministic collation", '\'') + ')';
     if (!column.labels.empty() && column.labels.size() <= kEnumLabelsMax)
         return enumTypeOf(column.labels, column.labels.size());
     if (name == "numeric") return numericTypeOf(column.modifier);
@@ -72,7 +73,7 @@ std::string elementTypeOf(const TableColumn& column)
     if (isIn(" text varchar name char bit varbit xml ")) return "TEXT";
     // Equal values of these types may have different texts.
     const bool isIncomparable = isIn(" numrange nummultirange box circle line lseg path ");
-    return (isIncomparable ? "INCOMPARABLE(" : "UNORDERED(") + sqlQuoted(name, '\'') + ')';
+    return (isIncomparable ? "INCOMPARABLE(" : "UNORDERED(") + inQuotes(name, '\'') + ')';
 }
 
 // An open enum sorts the labels that it does not know last, by their bytes.

@@ -2,6 +2,7 @@
 
 #include "engine/common/base/crc32c.h"
 #include "engine/common/base/letter_case.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/postgres/column_types.h"
 
@@ -18,7 +19,7 @@ bool hasColumnName(const std::vector<std::string>& names, BytesView name)
 // The type after the column's name in a definition(); empty if the name is missing.
 std::string typeInDefinition(const std::string& definition, const std::string& name)
 {
-    const std::string label = sqlQuoted(name, '"') + ' ';
+    const std::string label = inQuotes(name, '"') + ' ';
     std::size_t start = 0;
     int depth = 0;
     char quote = 0;
@@ -42,7 +43,7 @@ bool usesInferredKey(const TableUse& use)
 {
     std::string list;
     for (const std::string& column : use.key)
-        list.append(list.empty() ? "" : ", ") += sqlQuoted(column, '"');
+        list.append(list.empty() ? "" : ", ") += inQuotes(column, '"');
     return use.definition.ends_with(", PRIMARY KEY (" + list + ')');
 }
 
@@ -50,7 +51,7 @@ std::string keyListOf(const DatabaseTable& table)
 {
     std::string list;
     for (const TableColumn& column : table.columns)
-        if (column.isKey) list.append(list.empty() ? "" : ", ") += sqlQuoted(column.name, '"');
+        if (column.isKey) list.append(list.empty() ? "" : ", ") += inQuotes(column.name, '"');
     return list;
 }
 
@@ -144,20 +145,12 @@ std::uint32_t checksumOfName(std::string name)
     return crc32c(name);
 }
 
-std::string sqlQuoted(BytesView text, char quote)
-{
-    std::string out(1, quote);
-    for (const char c : text)
-        out.append(c == quote ? 2 : 1, c);
-    return out + quote;
-}
-
 std::vector<std::string> DatabaseTable::elements() const
 {
     std::vector<std::string> list;
     list.reserve(columns.size() + 1);
     for (const TableColumn& column : columns)
-        list.push_back(sqlQuoted(column.name, '"') + ' ' + sqlTypeOf(column));
+        list.push_back(inQuotes(column.name, '"') + ' ' + sqlTypeOf(column));
     const std::string key = keyListOf(*this);
     if (!key.empty()) list.push_back("PRIMARY KEY (" + key + ')');
     return list;
@@ -187,7 +180,7 @@ Status DatabaseTable::check() const
     }
     if (heir.empty()) return checkIdentity();
     return unreadable(name, heir + " inherits from it, and has its own rows",
-                      "set table = " + sqlQuoted("ONLY " + name, '\'')
+                      "set table = " + inQuotes("ONLY " + name, '\'')
                           + ", and add the inheriting tables with UNION ALL");
 }
 

@@ -65,7 +65,5 @@ inline constexpr char kReprocessAdvice[] =
     "settings --reprocess`)";
 
 std::uint32_t checksumOfName(std::string name);
-// With " for a name and ' for a text.
-std::string sqlQuoted(BytesView text, char quote);
 
 }  // namespace foreshard::cdc

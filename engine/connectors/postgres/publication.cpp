@@ -1,5 +1,6 @@
 #include "engine/connectors/postgres/publication.h"
 
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/common/model/plain_text.h"
 
 #include <algorithm>
@@ -24,10 +25,10 @@ std::map<std::string, std::string> relationsOf(const DatabaseTable& table)
 
 Status createPublication(Session& session, const std::string& name)
 {
-    const std::string object = "PUBLICATION " + sqlQuoted(name, '"');
+    const std::string object = "PUBLICATION " + inQuotes(name, '"');
     FS_TRY(const auto found,
            session.rows("SELECT to_json(p) ->> 'pubgencols' FROM pg_publication p WHERE pubname = "
-                        + sqlQuoted(name, '\'')));
+                        + inQuotes(name, '\'')));
     if (found.empty())
         FS_TRY_STATUS(session.rows("CREATE " + object
                                    + " WITH (publish_via_partition_root = true); COMMENT ON "
@@ -41,8 +42,8 @@ Status createPublication(Session& session, const std::string& name)
 Status alterPublication(Session& session, const std::string& name, const char* action,
                         const std::string& table)
 {
-    FS_TRY_STATUS(session.rows("ALTER PUBLICATION " + sqlQuoted(name, '"') + action + " TABLE ONLY "
-                               + table));
+    FS_TRY_STATUS(
+        session.rows("ALTER PUBLICATION " + inQuotes(name, '"') + action + " TABLE ONLY " + table));
     return {};
 }
 
@@ -56,7 +57,7 @@ Status setTables(Session& session, const std::string& name,
     FS_TRY(const auto published,
            session.rows("SELECT prrelid, prrelid::regclass FROM pg_publication p "
                         "JOIN pg_publication_rel ON prpubid = p.oid WHERE pubname = "
-                        + sqlQuoted(name, '\'')));
+                        + inQuotes(name, '\'')));
     for (const Session::Row& row : published)
         if (missing.erase(row.at(0)) == 0)
             FS_TRY_STATUS(alterPublication(session, name, " DROP", row.at(1)));
@@ -73,7 +74,7 @@ Result<PublicationOwner> ownerOfPublication(Session& session, const std::string&
            session.value(
                std::string("SELECT obj_description(oid, 'pg_publication') IS NOT DISTINCT FROM ")
                + kOwnPublicationComment
-               + " FROM pg_publication WHERE pubname = " + sqlQuoted(name, '\'')));
+               + " FROM pg_publication WHERE pubname = " + inQuotes(name, '\'')));
     if (isOwn.empty()) return PublicationOwner::kNobody;
     return isOwn == "t" ? PublicationOwner::kJob : PublicationOwner::kUser;
 }
@@ -106,7 +107,7 @@ Status checkPublished(Session& session, const std::string& name, const DatabaseT
             LEFT JOIN pg_publication_rel r ON prpubid = p.oid AND prrelid = t.relid
         WHERE pubinsert AND pubupdate AND pubdelete AND pubtruncate
             AND to_json(r) ->> 'prqual' IS NULL AND pubname = )"
-                                          + sqlQuoted(name, '\'')));
+                                          + inQuotes(name, '\'')));
     std::map<std::string, std::string> missing = relationsOf(table);
     for (const Session::Row& row : found)
         missing.erase(row.at(0));
@@ -114,7 +115,7 @@ Status checkPublished(Session& session, const std::string& name, const DatabaseT
     FS_TRY(const auto listed, session.rows(R"(
         SELECT t.relid FROM pg_publication p
             LEFT JOIN LATERAL pg_get_publication_tables(pubname::text) t ON true WHERE pubname = )"
-                                           + sqlQuoted(name, '\'')));
+                                           + inQuotes(name, '\'')));
     const auto refusal = [&](const char* cause) {
         return Error{Errc::kInvalid,
                      printable(table.name + " cannot be read: publication " + name) + cause};

@@ -1,6 +1,7 @@
 #include "engine/connectors/postgres/replication_slots.h"
 
 #include "engine/common/base/crc32c.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/postgres/publication.h"
@@ -67,9 +68,9 @@ Status dropSlot(Session& session, const std::string& name)
         return Error{Errc::kBusy, failure + "it is in use: stop its job first"};
     if (slot)
         FS_TRY_STATUS(
-            session.rows("SELECT pg_drop_replication_slot(" + sqlQuoted(name, '\'') + ')'));
+            session.rows("SELECT pg_drop_replication_slot(" + inQuotes(name, '\'') + ')'));
     if (owner == PublicationOwner::kJob)
-        FS_TRY_STATUS(session.rows("DROP PUBLICATION " + sqlQuoted(name, '"')));
+        FS_TRY_STATUS(session.rows("DROP PUBLICATION " + inQuotes(name, '"')));
     return removeCopyRequest(session, name);
 }
 

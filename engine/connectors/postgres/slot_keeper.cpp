@@ -3,6 +3,7 @@
 #include "engine/common/base/crc32c.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/env/real/system_random.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/common/wire/little_endian.h"
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/postgres/history_proof.h"
@@ -36,7 +37,7 @@ Status SlotKeeper::chooseName()
     const std::string& wanted = state_.options.slot;
     if (position_.slot.empty()) {
         FS_TRY(const auto taken, catalog_.rows("SELECT FROM pg_replication_slots WHERE slot_name = "
-                                               + sqlQuoted(wanted, '\'')));
+                                               + inQuotes(wanted, '\'')));
         if (!taken.empty())
             return Error{Errc::kInvalid, "slot " + wanted + " exists: it belongs to another job"}
                 .withAdvice("choose another name, or remove it with "
@@ -129,7 +130,7 @@ Error SlotKeeper::restart(const std::string& cause)
 Result<Lsn> SlotKeeper::beginSnapshot()
 {
     constexpr int kFirstWithFailover = 17;
-    const std::string own = sqlQuoted(position_.slot, '"');
+    const std::string own = inQuotes(position_.slot, '"');
     if (slot_ && slot_->isLost) FS_TRY_STATUS(stream_.rows("DROP_REPLICATION_SLOT " + own));
     if (slot_ && !slot_->isLost) temporary_ = randomSlotName();
     const bool survivesFailover =

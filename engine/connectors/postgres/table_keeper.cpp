@@ -1,5 +1,6 @@
 #include "engine/connectors/postgres/table_keeper.h"
 
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/postgres/column_types.h"
@@ -16,7 +17,7 @@ std::string selectOf(const DatabaseTable& table)
     std::string list;
     for (const TableColumn& column : table.columns)
         if (!column.storedName.empty())
-            list.append(list.empty() ? "" : ", ") += sqlQuoted(column.name, '"');
+            list.append(list.empty() ? "" : ", ") += inQuotes(column.name, '"');
     return "SELECT " + list + " FROM " + rowsOfTable(table);
 }
 

@@ -1,6 +1,7 @@
 #include "engine/connectors/postgres/table_queries.h"
 
 #include "engine/common/base/letter_case.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/postgres/publication.h"
 #include "engine/connectors/postgres/table_address.h"
@@ -106,7 +107,7 @@ Result<std::vector<Session::Row>> askAbout(Session& session, std::uint32_t oid,
                         + "::oid), pub AS (SELECT *, xmin AS version, "
                         + (lookup.ownsPublication ? "true" : "false")
                         + " AS is_own FROM pg_publication WHERE pubname = "
-                        + sqlQuoted(lookup.publication, '\'') + ")," + kKeysQuery + query);
+                        + inQuotes(lookup.publication, '\'') + ")," + kKeysQuery + query);
 }
 
 Status addParts(Session& session, const TableLookup& lookup, DatabaseTable& table)
@@ -179,7 +180,7 @@ Result<std::vector<std::string>> listTables(Session& session)
 Result<DatabaseTable> describeColumns(Session& session, const std::string& name)
 {
     FS_TRY(const std::string oid,
-           session.value("SELECT " + sqlQuoted(name, '\'') + "::regclass::oid"));
+           session.value("SELECT " + inQuotes(name, '\'') + "::regclass::oid"));
     DatabaseTable table{oidOfText(oid), name};
     FS_TRY_STATUS(addTableColumns(session, {}, table));
     return table;
@@ -191,7 +192,7 @@ Result<DatabaseTable> readTable(Session& session, const TableLookup& lookup)
     const bool isAlone = sameName(lookup.name.substr(0, kOnly.size()), kOnly);
     DatabaseTable table{.name = lookup.name.substr(isAlone ? kOnly.size() : 0)};
     FS_TRY(const std::string named,
-           session.value("SELECT to_regclass(" + sqlQuoted(table.name, '\'') + ")::oid"));
+           session.value("SELECT to_regclass(" + inQuotes(table.name, '\'') + ")::oid"));
     const std::uint32_t oid = named.empty() ? lookup.oid : oidOfText(named);
     FS_TRY(const auto found, askAbout(session, oid, lookup, kTableQuery));
     if (found.empty()) return table;

@@ -9,16 +9,44 @@ namespace {
 
 constexpr std::size_t kInsertTokensMax = 1'000'000;
 
-bool isDigit(char c) { return c >= '0' && c <= '9'; }
-
-bool isLetter(char c)
+// A backslash in E'...' only protects the next character; PostgreSQL's parser decodes the rest.
+std::string contentOf(std::string_view written, std::size_t opening)
 {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || (c & 0x80) != 0;
+    const std::size_t closing = written.front() == '$' ? opening : 1;
+    const std::string_view inner = written.substr(opening, written.size() - opening - closing);
+    if (written.front() == '$') return std::string(inner);
+    std::string content;
+    for (std::size_t at = 0; at < inner.size(); ++at) {
+        if (inner[at] == written.back() || (opening > 1 && inner[at] == '\\')) ++at;
+        content += inner[at];
+    }
+    return content;
 }
 
-class Lexer {
+Token::Kind tokenKindOf(SqlLexeme::Kind kind)
+{
+    switch (kind) {
+        case SqlLexeme::Kind::kWord:
+            return Token::Kind::kWord;
+        case SqlLexeme::Kind::kNumber:
+            return Token::Kind::kNumber;
+        case SqlLexeme::Kind::kParameter:
+            return Token::Kind::kParameter;
+        case SqlLexeme::Kind::kString:
+            return Token::Kind::kString;
+        case SqlLexeme::Kind::kQuotedName:
+            return Token::Kind::kQuotedName;
+        case SqlLexeme::Kind::kSpace:
+        case SqlLexeme::Kind::kComment:
+        case SqlLexeme::Kind::kSymbol:
+            break;
+    }
+    return Token::Kind::kSymbol;
+}
+
+class StatementReader {
 public:
-    Lexer(std::string_view text, bool allowsParameters)
+    StatementReader(std::string_view text, bool allowsParameters)
         : rest_(text), allowsParameters_(allowsParameters)
     {
         constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
@@ -52,14 +80,12 @@ public:
 
     bool beginsWithClientInsert() const
     {
-        Result<Token> first = Lexer(*this).next();
+        Result<Token> first = StatementReader(*this).next();
         return first.ok() && isClientInsert({std::move(*first)});
     }
 
 private:
-    char peek(std::size_t ahead = 0) const { return ahead < rest_.size() ? rest_[ahead] : '\0'; }
-
-    std::string take(std::size_t bytes)
+    std::string_view take(std::size_t bytes)
     {
         const std::string_view taken = rest_.substr(0, bytes);
         rest_.remove_prefix(taken.size());
@@ -69,104 +95,64 @@ private:
             else if ((c & 0xC0) != 0x80)
                 ++at_.column;
         }
-        return std::string(taken);
+        return taken;
     }
 
-    Status skipComment()
+    Status skipSpaceAndComments()
     {
-        const TextPosition start = at_;
-        if (peek(2) == '+') return refusedAt(start, "a hint", "remove it");
-        int open = 0;
-        do {
-            if (done())
-                return withState(SqlState::kSyntaxError,
-                                 invalidAt(start, "the comment does not end: close it with */"));
-            const int change = rest_.starts_with("/*") ? 1 : rest_.starts_with("*/") ? -1 : 0;
-            open += change;
-            take(change == 0 ? 1 : 2);
-        } while (open > 0);
+        while (!done()) {
+            const SqlLexeme lexeme = firstSqlLexeme(rest_);
+            if (lexeme.kind != SqlLexeme::Kind::kSpace && lexeme.kind != SqlLexeme::Kind::kComment)
+                break;
+            if (rest_.starts_with("/*+")) return refusedAt(at_, "a hint", "remove it");
+            if (lexeme.unclosed > 0) return unclosed("comment", "*/");
+            take(lexeme.length);
+        }
         return {};
     }
 
     Result<Token> next()
     {
         const std::size_t before = rest_.size();
-        while (true) {
-            take(rest_.find_first_not_of(" \t\r\n\f"));
-            if (rest_.starts_with("--"))
-                take(rest_.find_first_of("\r\n"));
-            else if (rest_.starts_with("/*"))
-                FS_TRY_STATUS(skipComment());
-            else
-                break;
-        }
+        FS_TRY_STATUS(skipSpaceAndComments());
         Token token{.at = at_, .afterSpace = rest_.size() != before};
-        const char first = peek();
-        const bool escapes = (first == 'e' || first == 'E') && peek(1) == '\'';
-        if (done() || first == ';')
+        if (done() || rest_.front() == ';')
             take(1);
-        else if (first == '$' && !(allowsParameters_ && isDigit(peek(1))))
-            FS_TRY_STATUS(readDollarQuoted(token));
-        else if (escapes || first == '\'' || first == '"' || first == '`')
-            FS_TRY_STATUS(readQuoted(token, escapes));
         else
-            readPlain(token);
-        if (token.sql.find('\0') != std::string::npos)
+            FS_TRY_STATUS(read(token));
+        if (token.sql.contains('\0'))
             return invalidAt(token.at, "the SQL has a zero byte: save it as UTF-8");
         if (token.isName() && token.text.size() > kNameBytesMax)
             return tooLargeAt(token.at, "the name", kNameBytesMax, "bytes");
         return token;
     }
 
-    Status readQuoted(Token& token, bool escapes)
+    Status read(Token& token)
     {
-        std::size_t end = escapes ? 1 : 0;
-        const char quote = peek(end++);
-        for (; peek(end) != quote || peek(end + 1) == quote; ++end) {
-            if (end >= rest_.size())
-                return withState(
-                    SqlState::kSyntaxError,
-                    invalidAt(at_, std::string("the quote does not end: close it with ") + quote));
-            if (peek(end) == quote || (escapes && peek(end) == '\\')) ++end;
-            token.text += peek(end);
+        const SqlLexeme lexeme = firstSqlLexeme(rest_);
+        const char first = rest_.front();
+        token.kind = tokenKindOf(lexeme.kind);
+        if (lexeme.opening == 0) {
+            if (first == '$' && !(allowsParameters_ && token.kind == Token::Kind::kParameter))
+                return refusedAt(at_, "a numbered parameter", "write its name or its value");
+            token.sql = token.text = take(lexeme.length);
+            return {};
         }
-        token.kind = quote == '\'' ? Token::Kind::kString : Token::Kind::kQuotedName;
-        token.sql = take(end + 1);
-        if (quote == '`') token.sql = inQuotes(token.text, '"');
+        if (lexeme.unclosed > 0)
+            return unclosed("quote", first == '$' ? rest_.substr(0, lexeme.opening)
+                                                  : rest_.substr(lexeme.opening - 1, 1));
+        token.sql = take(lexeme.length);
+        token.text = contentOf(token.sql, lexeme.opening);
+        if (first == '`' || first == '$')
+            token.sql = inQuotes(token.text, first == '`' ? '"' : '\'');
         return {};
     }
 
-    // $$text$$ or $tag$text$tag$
-    Status readDollarQuoted(Token& token)
+    Error unclosed(const std::string& what, std::string_view closing) const
     {
-        std::size_t size = 1;
-        while (isLetter(peek(size)) || (size > 1 && isDigit(peek(size))))
-            ++size;
-        if (peek(size++) != '$')
-            return refusedAt(at_, "a numbered parameter", "write its name or its value");
-        const std::string tag(rest_.substr(0, size));
-        const std::size_t end = rest_.find(tag, size);
-        if (end == std::string_view::npos)
-            return withState(SqlState::kSyntaxError,
-                             invalidAt(at_, "the quote does not end: close it with " + tag));
-        token.kind = Token::Kind::kString;
-        token.text = take(end + size).substr(size, end - size);
-        token.sql = inQuotes(token.text, '\'');
-        return {};
-    }
-
-    void readPlain(Token& token)
-    {
-        token.kind = isLetter(peek())  ? Token::Kind::kWord
-                     : isDigit(peek()) ? Token::Kind::kNumber
-                     : peek() == '$'   ? Token::Kind::kParameter
-                                       : Token::Kind::kSymbol;
-        const char also = token.kind == Token::Kind::kWord ? '$' : '.';
-        std::size_t end = 1;
-        while (token.kind != Token::Kind::kSymbol
-               && (isLetter(peek(end)) || isDigit(peek(end)) || peek(end) == also))
-            ++end;
-        token.sql = token.text = take(end);
+        return withState(
+            SqlState::kSyntaxError,
+            invalidAt(at_, "the " + what + " does not end: close it with " + std::string(closing)));
     }
 
     std::string_view rest_;
@@ -179,10 +165,10 @@ private:
 Status splitStatements(std::string_view text, std::vector<Tokens>& statements,
                        bool allowsParameters)
 {
-    for (Lexer lexer(text, allowsParameters); !lexer.done();) {
-        if (text.size() > kTextBytesMax && statements.empty() && !lexer.beginsWithClientInsert())
+    for (StatementReader reader(text, allowsParameters); !reader.done();) {
+        if (text.size() > kTextBytesMax && statements.empty() && !reader.beginsWithClientInsert())
             return tooLargeAt({1, 1}, "the SQL", kTextBytesMax, "bytes");
-        FS_TRY_STATUS(lexer.readStatement(statements.emplace_back()));
+        FS_TRY_STATUS(reader.readStatement(statements.emplace_back()));
         if (statements.back().size() == 1) statements.pop_back();
     }
     return {};
@@ -195,14 +181,6 @@ std::size_t closingToken(const Tokens& tokens, std::size_t open)
     while (i < tokens.size() && tokens[i].depth > tokens[open].depth)
         ++i;
     return std::min(i, tokens.size() - 1);
-}
-
-std::string inQuotes(const std::string& text, char quote)
-{
-    std::string quoted(1, quote);
-    for (const char c : text)
-        quoted.append(c == quote ? 2 : 1, c);
-    return quoted + quote;
 }
 
 }  // namespace foreshard::sql::planner

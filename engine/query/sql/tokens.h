@@ -1,5 +1,6 @@
 #pragma once
 // Splits SQL into tokens. A token keeps its position and spelling when its SQL is rewritten.
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/query/sql/problem.h"
 
 namespace foreshard::sql::planner {
@@ -36,6 +37,5 @@ Status splitStatements(std::string_view text, std::vector<Tokens>& statements,
                        bool allowsParameters = false);
 // The token that closes the parenthesis at `open`, or the last one.
 std::size_t closingToken(const Tokens& tokens, std::size_t open);
-std::string inQuotes(const std::string& text, char quote);
 
 }  // namespace foreshard::sql::planner

@@ -1,11 +1,11 @@
 #pragma once
 // Reads and writes statements as tokens, for those that the planner does not know. Pure.
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/server/pgwire/names.h"
 
 namespace foreshard::catalog {
 
-using pg::inQuotes;
 using pg::Token;
 using pg::Tokens;
 using pg::Words;

@@ -1,6 +1,7 @@
 #pragma once
 // Helpers for reading statements as tokens, without the parser. Pure.
 #include "engine/common/base/letter_case.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/query/sql/tokens.h"
 
 #include <algorithm>
@@ -8,7 +9,6 @@
 namespace foreshard::pg {
 
 using sql::planner::closingToken;
-using sql::planner::inQuotes;
 using sql::planner::Token;
 using sql::planner::Tokens;
 using Words = std::initializer_list<std::string_view>;

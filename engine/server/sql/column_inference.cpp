@@ -1,6 +1,7 @@
 #include "engine/server/sql/column_inference.h"
 
 #include "engine/common/base/letter_case.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/rows/output_layout.h"
 #include "engine/connectors/parquet/parquet_dataset.h"
@@ -204,13 +205,13 @@ std::string writtenName(const std::string& name)
         && sql::compileSql("CREATE TABLE t (" + name + " TEXT) WITH (uri = 'csv:t'); SELECT " + name
                            + " FROM t")
                .ok();
-    return plain ? name : sql::quotedWord(name, '"');
+    return plain ? name : inQuotes(name, '"');
 }
 
 std::string writtenColumn(const sql::Field& column)
 {
     const bool hasCapitals = lowerCase(column.name) != column.name;
-    std::string text = hasCapitals ? sql::quotedWord(column.name, '"') : writtenName(column.name);
+    std::string text = hasCapitals ? inQuotes(column.name, '"') : writtenName(column.name);
     const std::string type = ' ' + sql::typeText(column.type);
     const char* copied = type.data();
     for (const std::string_view word : sql::wordsOfSql(type)) {

@@ -1,6 +1,7 @@
 #include "engine/server/sql/flag_expression.h"
 
 #include "engine/common/base/letter_case.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/query/pipeline/table/sql_words.h"
 
 #include <cctype>
@@ -84,10 +85,10 @@ std::string FlagExpressions::access(const std::string& path, bool asJson)
         if (path != array && !path.starts_with(array + '.') && !path.starts_with(array + '['))
             continue;
         return (asJson ? "json_query(u" : "json_value(u") + std::to_string(i) + ".item, "
-               + sql::quotedWord('$' + path.substr(array.size()), '\'') + ')';
+               + inQuotes('$' + path.substr(array.size()), '\'') + ')';
     }
     columns_.emplace(path, asJson ? "JSON" : "TEXT");
-    return "source." + sql::quotedWord(path, '"');
+    return "source." + inQuotes(path, '"');
 }
 
 std::string FlagExpressions::expression(const std::string& text)

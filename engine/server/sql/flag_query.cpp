@@ -2,6 +2,7 @@
 
 #include "engine/common/model/job/job.h"
 #include "engine/common/model/job/job_rules.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/pipeline/table/sql_words.h"
 #include "engine/server/sql/flag_expression.h"
@@ -9,7 +10,7 @@
 namespace foreshard {
 namespace {
 
-std::string sqlIdentifier(const std::string& name) { return sql::quotedWord(name, '"'); }
+std::string sqlIdentifier(const std::string& name) { return inQuotes(name, '"'); }
 std::string sqlInterval(std::int64_t ms)
 {
     return "INTERVAL '" + std::to_string(ms) + " milliseconds'";
@@ -74,10 +75,9 @@ std::string tableOfFlags(const StreamSchema& flags, const Job& job, const std::s
         const std::string time = sqlIdentifier(flags.timeField);
         text += ", WATERMARK FOR " + time + " AS " + time + " - " + sqlInterval(plan.latenessMs);
     }
-    text += ")\nWITH (uri = " + sql::quotedWord(flags.source, '\'');
+    text += ")\nWITH (uri = " + inQuotes(flags.source, '\'');
     const auto add = [&text](const std::string& name, const std::string& value) {
-        if (!value.empty())
-            text += ", " + sqlIdentifier(name) + " = " + sql::quotedWord(value, '\'');
+        if (!value.empty()) text += ", " + sqlIdentifier(name) + " = " + inQuotes(value, '\'');
     };
     add("envelope", envelope);
     add("pattern", flags.pattern);

@@ -1,5 +1,6 @@
 #include "engine/server/sql/tolerated_types.h"
 
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/postgres/column_types.h"
 #include "engine/connectors/postgres/database_table.h"
@@ -37,7 +38,7 @@ sql::SourceTable withToleratedTypes(sql::SourceTable table, sql::SqlDialect dial
         if (sql::foreignKindOf(type) != sql::ForeignKind::kOpenEnum
             || std::ranges::count(orderedEnums, type) > 0)
             continue;
-        const std::string label = cdc::sqlQuoted(column.name, '"') + ' ';
+        const std::string label = inQuotes(column.name, '"') + ' ';
         const std::string inferred = label + sql::foreignTypeText(type);
         if (const std::size_t at = definition->second.find(inferred); at != std::string::npos)
             definition->second.replace(at, inferred.size(), label + cdc::kAnyEnum);

@@ -1,6 +1,7 @@
 #include "engine/server/tables/table_stream.h"
 
 #include "engine/common/env/real/system_random.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/connectors/broker/logs/jetstream_log.h"
 #include "engine/connectors/broker/logs/log_creation.h"
 #include "engine/connectors/broker/nats/shared_nats.h"
@@ -182,7 +183,6 @@ public:
     {
         std::string text = "connector = 'nats', 'whole-writes' = 'true'";
         const auto add = [&text](const std::string& name, const std::string& value) {
-            using sql::planner::inQuotes;
             if (!value.empty()) text += ", " + inQuotes(name, '\'') + " = " + inQuotes(value, '\'');
         };
         add("url", serverList(written_));

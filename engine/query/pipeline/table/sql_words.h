@@ -12,7 +12,6 @@ std::vector<std::string_view> wordsOfSql(std::string_view text);
 
 // Without the quotes around it, if it has any.
 std::string unquotedWord(std::string_view word);
-std::string quotedWord(std::string_view text, char quote);
 
 // Comments become spaces, so that every word keeps its line and column.
 std::string withoutComments(std::string_view text);

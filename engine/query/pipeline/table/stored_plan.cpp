@@ -2,6 +2,7 @@
 
 #include "engine/common/base/letter_case.h"
 #include "engine/common/model/connectors/registry.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/common/model/password_text.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/source_uri.h"
@@ -266,7 +267,7 @@ Plan redactedPlan(Plan plan)
     const char* copied = bare.data();
     for (const auto& [name, value, hasValueInName] : splitOptions(bare).options) {
         if (!mustBeHidden(name, unquotedWord(value))) continue;
-        plan.text.append(copied, value.data()).append(quotedWord(kHiddenValue, '\''));
+        plan.text.append(copied, value.data()).append(inQuotes(kHiddenValue, '\''));
         copied = value.data() + value.size();
     }
     plan.text.append(copied, bare.data() + bare.size());
