@@ -1,8 +1,8 @@
 # One static target per folder, from the lowest layer up. tests/tidy/engine_folders.cpp lists what
 # each folder may include.
 set(FORESHARD_ENGINE_FOLDERS
-    common/base common/env common/env/real common/env/sim common/env/zmq common/model common/sqlite
-        common/wire
+    common/base common/env common/env/real common/env/sim common/env/zmq common/http common/model
+        common/sqlite common/wire
     storage/box storage/checkpoint storage/consensus storage/control_log storage/correlation
         storage/history storage/journal storage/spill
     connectors/broker connectors/broker/logs connectors/drivers connectors/encoding

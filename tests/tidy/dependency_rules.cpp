@@ -166,6 +166,7 @@ const std::vector<LibraryHome>& libraryHomes()
          {"librdkafka/", "nats/"},
          {"engine/connectors/broker/", "engine/cluster/replica/", "engine/connectors/repository/",
           "engine/connectors/sink/real/", "app/bench/", "tests/"}},
+        {"libcurl", {"curl/"}, {"engine/common/http/http_client.cpp"}},
         {"libpq", {"libpq"}, {"engine/connectors/sink/real/", "engine/connectors/postgres/"}},
         {"libpg_query", {"pg_query"}, {"engine/query/sql/syntax.cpp"}},
         {"RocksDB", {"rocksdb/"}, {"engine/storage/spill/rocksdb_tables.cpp"}},

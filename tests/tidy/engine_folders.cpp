@@ -32,6 +32,7 @@ const FolderTable kCommon = {
     {"common/env/real", {"common/base", "common/env", "common/model"}},
     {"common/env/sim", {"common/base", "common/env"}},
     {"common/env/zmq", {"common/base", "common/env", "common/env/real", "common/model"}},
+    {"common/http", {"common/base"}},
     {"common/model", {"common/base", "common/model/scaling"}},
     {"common/model/connectors", {"common/base", "common/model"}},
     {"common/model/scaling", {"common/base", "common/model"}},
@@ -53,7 +54,7 @@ const FolderTable kStorage = {
 
 const FolderTable kConnectors = {
     {"connectors/broker",
-     {"common/env/real", "common/wire", "connectors/encoding", "connectors/format",
+     {"common/env/real", "common/http", "common/wire", "connectors/encoding", "connectors/format",
       "connectors/source", "connectors/source/shares"}},
     {"connectors/broker/logs",
      {"common/env", "common/env/real", "connectors/broker", "connectors/format"}},
@@ -72,8 +73,8 @@ const FolderTable kConnectors = {
      {"common/env/real", "common/wire", "connectors/broker", "connectors/encoding",
       "connectors/format", "connectors/sink/real", "connectors/source"}},
     {"connectors/repository",
-     {"common/env", "common/env/real", "common/wire", "connectors/broker", "connectors/format",
-      "connectors/source"}},
+     {"common/env", "common/env/real", "common/http", "common/wire", "connectors/broker",
+      "connectors/format", "connectors/source"}},
     {"connectors/repository/copies", {"common/env", "connectors/source"}},
     {"connectors/sink", {"common/env", "common/wire"}},
     {"connectors/sink/real",
@@ -173,7 +174,8 @@ const FolderTable kControl = {
 };
 
 const FolderTable kCluster = {
-    {"cluster/etcd", {"common/env", "common/env/real", "common/wire", "storage/control_log"}},
+    {"cluster/etcd",
+     {"common/env", "common/env/real", "common/http", "common/wire", "storage/control_log"}},
     {"cluster/membership",
      {"common/env", "common/wire", "storage/consensus", "storage/control_log", "control",
       "control/memory"}},

@@ -188,28 +188,42 @@ std::string complaintIn(const Json& answer)
 
 }  // namespace
 
-Result<HttpReply> EtcdClient::post(const std::string& url, const std::string& body, Nanos patience)
+HttpRequest EtcdClient::requestOf(const std::string& url, const std::string& body) const
+{
+    const EtcdUri& uri = servers_.uri;
+    // With the second header, a server that is cut off from the others says so instead of waiting.
+    HttpRequest request{
+        .method = "POST",
+        .url = url,
+        .headers = {"Content-Type: application/json", "Grpc-Metadata-hasleader: true"},
+        .body = {body},
+        .tls = {uri.cacert, uri.cert, uri.key},
+        .limits = {.replyBytes = kAnswerBytesMax},
+        .allowsHttp2 = false};
+    if (!token_.empty()) request.headers.push_back("Authorization: " + token_);
+    return request;
+}
+
+Result<HttpResponse> EtcdClient::post(const std::string& url, const std::string& body, Nanos patience)
 {
     const std::size_t rounds = std::min<std::size_t>(timeouts_ / servers_.uri.endpoints.size(), 3);
     const Instant until = servers_.clock.now() + patience * (1 << rounds);
-    Bytes answer;
-    const auto take = [&answer](BytesView piece) {
-        answer += piece;
-        return answer.size() <= kAnswerBytesMax;
+    HttpRequest request = requestOf(url, body);
+    request.isCancelled = [&](std::uint64_t moved) {
+        return servers_.stopping
+               || servers_.clock.now() >= until + kPerByte * static_cast<std::int64_t>(moved);
     };
-    const auto goesOn = [&](std::uint64_t moved) {
-        return !servers_.stopping
-               && servers_.clock.now() < until + kPerByte * static_cast<std::int64_t>(moved);
-    };
-    const Result<long> status = line_.post(url, body, take, goesOn);
-    if (status.ok()) {
+    Result<HttpResponse> reply = http_.send(request);
+    if (reply.ok()) {
         timeouts_ = 0;
-        return HttpReply{*status, std::move(answer)};
+        return reply;
     }
-    if (status.error().code == Errc::kTimeout) ++timeouts_;
+    if (reply.error().code == Errc::kTimeout) ++timeouts_;
     // An etcd that was restored from a backup does not refuse a newer token, but waits for it.
     if (rounds > 1) servers_.login.discardToken();
-    return answer.size() > kAnswerBytesMax ? senseless() : status.error();
+    if (reply.error().code == Errc::kUnsupported) return senseless();
+    return reply.error().code == Errc::kInvalid ? reply.error().withCode(Errc::kUnavailable)
+                                                : reply.error();
 }
 
 Result<std::string> EtcdClient::authenticate(const std::string& endpoint)
@@ -217,8 +231,8 @@ Result<std::string> EtcdClient::authenticate(const std::string& endpoint)
     FS_TRY(const EtcdCredentials credentials, readEtcdCredentials(servers_.uri));
     const Json request = {{"name", credentials.user}, {"password", credentials.password}};
     const std::string body = request.dump(-1, ' ', false, Json::error_handler_t::replace);
-    line_.authorize({});  // etcd refuses even a login that carries an expired token
-    FS_TRY(const HttpReply reply, post(endpoint + "/v3/auth/authenticate", body, kLoginPatience));
+    token_.clear();  // etcd refuses even a login that carries an expired token
+    FS_TRY(const HttpResponse reply, post(endpoint + "/v3/auth/authenticate", body, kLoginPatience));
     const Json answer = parse(reply.body);
     const Json& value = at(answer, "token");
     std::string token = value.is_string() ? value.get<std::string>() : "";
@@ -230,17 +244,17 @@ Result<std::string> EtcdClient::authenticate(const std::string& endpoint)
     return Error{Errc::kUnavailable, "log in: " + explainEtcdRefusal(reply, message)};
 }
 
-Result<HttpReply> EtcdClient::postLoggedIn(const std::string& endpoint, const char* path,
+Result<HttpResponse> EtcdClient::postLoggedIn(const std::string& endpoint, const char* path,
                                            const std::string& body)
 {
     const std::string token = servers_.login.token();
-    line_.authorize(token);
-    FS_TRY(HttpReply reply, post(endpoint + path, body, patience_));
+    token_ = token;
+    FS_TRY(HttpResponse reply, post(endpoint + path, body, patience_));
     if (reply.body.size() > kRefusalBytesMax || !needsEtcdLogin(complaintIn(parse(reply.body))))
         return reply;
     FS_TRY_STATUS(
         servers_.login.renew(token, servers_.clock.now(), [&] { return authenticate(endpoint); }));
-    line_.authorize(servers_.login.token());
+    token_ = servers_.login.token();
     return post(endpoint + path, body, patience_);
 }
 
@@ -249,7 +263,7 @@ Result<T> EtcdClient::call(const char* path, const std::string& body, const Read
 {
     std::size_t server = servers_.current;
     const std::string& endpoint = servers_.uri.endpoints[server];
-    const Result<HttpReply> reply = postLoggedIn(endpoint, path, body);
+    const Result<HttpResponse> reply = postLoggedIn(endpoint, path, body);
     std::string why;
     if (reply.ok()) {
         const Json answer = parse(reply->body);
@@ -315,13 +329,15 @@ void EtcdClient::watch(const EtcdRange& range, const std::function<void(EtcdRevi
         line += piece;
         return line.size() <= kAnswerBytesMax;
     };
-    const auto goesOn = [&](std::uint64_t) {
-        return !servers_.stopping && servers_.current == server && servers_.clock.now() < until;
+    token_ = servers_.login.token();  // the other calls keep it valid
+    HttpRequest request = requestOf(servers_.uri.endpoints[server] + "/v3/watch",
+                                    R"({"create_request":{)" + fieldsOf(range) + "}}");
+    request.onPiece = take;
+    request.isCancelled = [&](std::uint64_t) {
+        return servers_.stopping || servers_.current != server || servers_.clock.now() >= until;
     };
-    line_.authorize(servers_.login.token());  // the other calls keep it valid
     // However it ends, another one begins; what is wrong with a server the other calls tell.
-    static_cast<void>(line_.post(servers_.uri.endpoints[server] + "/v3/watch",
-                                 R"({"create_request":{)" + fieldsOf(range) + "}}", take, goesOn));
+    static_cast<void>(http_.send(request));
 }
 
 }  // namespace foreshard

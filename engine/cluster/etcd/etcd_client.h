@@ -6,7 +6,7 @@
 // repeats its request.
 #include "engine/common/env/env.h"
 #include "engine/cluster/etcd/etcd_login.h"
-#include "engine/cluster/etcd/http_line.h"
+#include "engine/common/http/http_client.h"
 
 #include <atomic>
 #include <cstddef>
@@ -68,7 +68,7 @@ class EtcdClient {
 public:
     // `patience` with a server that says nothing; it grows while none answers in time.
     EtcdClient(EtcdServers& servers, Nanos patience)
-        : servers_(servers), line_(servers.uri), patience_(patience)
+        : servers_(servers), patience_(patience)
     {
     }
 
@@ -86,13 +86,15 @@ public:
 private:
     template <class T, class Read>
     Result<T> call(const char* path, const std::string& body, const Read& read);
-    Result<HttpReply> postLoggedIn(const std::string& endpoint, const char* path,
+    Result<HttpResponse> postLoggedIn(const std::string& endpoint, const char* path,
                                    const std::string& body);
     Result<std::string> authenticate(const std::string& endpoint);
-    Result<HttpReply> post(const std::string& url, const std::string& body, Nanos patience);
+    Result<HttpResponse> post(const std::string& url, const std::string& body, Nanos patience);
+    HttpRequest requestOf(const std::string& url, const std::string& body) const;
 
     EtcdServers& servers_;
-    HttpLine line_;
+    HttpClient http_;
+    std::string token_;  // for the next requests
     Nanos patience_;
     std::size_t timeouts_ = 0;  // since the last answer
 };

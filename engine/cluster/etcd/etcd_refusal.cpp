@@ -12,7 +12,7 @@ bool mentions(std::string_view text, std::string_view part)
 }
 
 // The body is never quoted: a proxy's error page may repeat the request, including the password.
-const char* explainHttpStatus(const HttpReply& reply)
+const char* explainHttpStatus(const HttpResponse& reply)
 {
     if (mentions(reply.body, "CommonName")) {
         return "with users and roles enabled, etcd's JSON gateway refuses a client certificate "
@@ -40,7 +40,7 @@ bool needsEtcdLogin(std::string_view message)
                        [message](const char* cause) { return mentions(message, cause); });
 }
 
-std::string explainEtcdRefusal(const HttpReply& reply, const std::string& message)
+std::string explainEtcdRefusal(const HttpResponse& reply, const std::string& message)
 {
     const std::string status = "HTTP status " + std::to_string(reply.status) + ": ";
     if (message.empty()) return status + explainHttpStatus(reply);

@@ -1,6 +1,7 @@
 #pragma once
 // Interprets a request that etcd, its gateway or a proxy has refused. Pure.
-#include "engine/cluster/etcd/http_line.h"
+
+#include "engine/common/http/http_client.h"
 
 #include <string>
 #include <string_view>
@@ -11,6 +12,6 @@ namespace foreshard {
 bool needsEtcdLogin(std::string_view message);
 
 // "cause: next step". `message` is empty if the reply contains no error message of etcd.
-std::string explainEtcdRefusal(const HttpReply& reply, const std::string& message);
+std::string explainEtcdRefusal(const HttpResponse& reply, const std::string& message);
 
 }  // namespace foreshard

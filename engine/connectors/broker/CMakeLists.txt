@@ -11,4 +11,4 @@ fs_add_module(engine_broker_source
         message_rows.cpp nats/nats_consumer.cpp nats/nats_feed.cpp nats/nats_inbox.cpp broker_listing.cpp broker_sizes.cpp partition_times.cpp
     DEPENDS fs_engine_broker fs_engine_source
     PRIVATE_DEPENDS fs_engine_env_real PkgConfig::RDKAFKA PkgConfig::NATS ${RE2_LIBRARY}
-        fs_engine_encoding_messages PkgConfig::CURL)
+        fs_engine_encoding_messages fs_engine_http)

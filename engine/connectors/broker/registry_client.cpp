@@ -2,43 +2,43 @@
 
 #include "engine/common/base/hex.h"
 #include "engine/common/env/real/environment.h"
-#include "engine/connectors/broker/handle.h"
 #include "engine/connectors/format/readable.h"
 
 #include <algorithm>
-#include <curl/curl.h>
 
 namespace foreshard {
 namespace {
 
-constexpr std::size_t kRegistryReplyBytesMax = 1U << 20U;
 constexpr std::size_t kSchemaReferencesMax = 100;
 constexpr char kRegistryLogin[] = "basic.auth.user.info";
-constexpr std::pair<const char*, CURLoption> kRegistrySettings[] = {
-    {kRegistryLogin, CURLOPT_USERPWD},
-    {"schema.registry.basic.auth.user.info", CURLOPT_USERPWD},
-    {"schema.registry.ssl.ca.location", CURLOPT_CAINFO},
-    {"schema.registry.ssl.certificate.location", CURLOPT_SSLCERT},
-    {"schema.registry.ssl.key.location", CURLOPT_SSLKEY}};
 constexpr char kRegistryToken[] = "bearer.auth.token";
 constexpr std::pair<const char*, const char*> kRegistryHeaders[] = {
     {kRegistryToken, "Authorization: Bearer "},
     {"bearer.auth.logical.cluster", "target-sr-cluster: "},
     {"bearer.auth.identity.pool.id", "Confluent-Identity-Pool-Id: "}};
 
-Handle<curl_slist, curl_slist_free_all> registryHeaders(const BrokerSettings& settings)
+// The name with the prefix "schema.registry." takes precedence.
+const std::string* registrySetting(const BrokerSettings& settings, const std::string& name)
 {
-    curl_slist* list = nullptr;
-    for (const auto& [name, header] : kRegistryHeaders) {
-        auto found = settings.find(std::string("schema.registry.") + name);
-        if (found == settings.end()) found = settings.find(name);
-        if (found == settings.end()) continue;
-        // A token that was copied from a file may end with a line break.
-        const std::string line =
-            header + found->second.substr(0, found->second.find_first_of("\r\n"));
-        if (curl_slist* const longer = curl_slist_append(list, line.c_str())) list = longer;
-    }
-    return Handle<curl_slist, curl_slist_free_all>(list);
+    auto found = settings.find("schema.registry." + name);
+    // Without the prefix, these are the files for the broker.
+    if (found == settings.end() && !name.starts_with("ssl.")) found = settings.find(name);
+    return found == settings.end() ? nullptr : &found->second;
+}
+
+HttpRequest registryRequestOf(const BrokerSettings& settings, std::string url)
+{
+    HttpRequest request{.url = std::move(url), .limits = {.total = 10s}};
+    for (const auto& [name, field] : {std::pair{kRegistryLogin, &request.login},
+                                      {"ssl.ca.location", &request.tls.authority},
+                                      {"ssl.certificate.location", &request.tls.certificate},
+                                      {"ssl.key.location", &request.tls.key}})
+        if (const std::string* const value = registrySetting(settings, name)) *field = *value;
+    // A token that was copied from a file may end with a line break.
+    for (const auto& [name, header] : kRegistryHeaders)
+        if (const std::string* const value = registrySetting(settings, name))
+            request.headers.push_back(header + value->substr(0, value->find_first_of("\r\n")));
+    return request;
 }
 
 // A reference without a context is in that of its parent, whose subject is ":.CONTEXT:NAME".
@@ -46,17 +46,6 @@ std::string inContextOf(const std::string& parent, const std::string& subject)
 {
     if (!parent.starts_with(":.") || subject.starts_with(":.")) return subject;
     return parent.substr(0, parent.find(':', 1) + 1) + subject;
-}
-
-std::size_t collectRegistryReply(char* data, std::size_t /*one*/, std::size_t size, void* body)
-{
-    const std::size_t total = static_cast<std::string*>(body)->append(data, size).size();
-    return total > kRegistryReplyBytesMax ? 0 : size;
-}
-
-int abandonIfClosed(void* isClosed, curl_off_t, curl_off_t, curl_off_t, curl_off_t)
-{
-    return (*static_cast<std::function<bool()>*>(isClosed))() ? 1 : 0;
 }
 
 std::string pathSegment(BytesView text)
@@ -84,37 +73,17 @@ RegistryClient::RegistryClient(const FeedOptions& options, std::function<bool()>
     if (!login.empty()) settings_.emplace(kRegistryLogin, login);
 }
 
-Result<RegistryClient::Reply> RegistryClient::request(const std::string& path)
+Result<HttpResponse> RegistryClient::request(const std::string& path)
 {
-    const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), curl_easy_cleanup);
-    if (!handle) return Error{Errc::kUnavailable, "libcurl cannot start a request: waiting"};
-    CURL* const easy = handle.get();
-    Reply reply;
-    const auto headers = registryHeaders(settings_);
-    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers.get());
-    curl_easy_setopt(easy, CURLOPT_URL, (url() + path).c_str());
-    curl_easy_setopt(easy, CURLOPT_USERAGENT, "foreshard");
-    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(easy, CURLOPT_PROXY, "");
-    curl_easy_setopt(easy, CURLOPT_TIMEOUT, 10L);
-    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, collectRegistryReply);
-    curl_easy_setopt(easy, CURLOPT_WRITEDATA, &reply.body);
-    curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
-    curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, abandonIfClosed);
-    curl_easy_setopt(easy, CURLOPT_XFERINFODATA, &isClosed_);
-    for (const auto& [name, option] : kRegistrySettings) {
-        if (!settings_.contains(name)) continue;
-        curl_easy_setopt(easy, option, settings_.at(name).c_str());
-        if (option == CURLOPT_CAINFO) curl_easy_setopt(easy, CURLOPT_CAPATH, nullptr);
-    }
-    const CURLcode code = curl_easy_perform(easy);
-    curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &reply.status);
-    if (code == CURLE_OK) return reply;
-    if (code == CURLE_WRITE_ERROR) return Error{Errc::kUnsupported, "it is larger than 1 MiB"};
+    HttpRequest call = registryRequestOf(settings_, url() + path);
+    call.isCancelled = [this](std::uint64_t) { return isClosed_(); };
+    Result<HttpResponse> reply = HttpClient().send(call);
+    if (reply.ok()) return reply;
+    const Errc code = reply.error().code;
+    if (code == Errc::kUnsupported) return Error{Errc::kUnsupported, "it is larger than 1 MiB"};
     const std::string what =
-        "the schema registry " + url() + " cannot be reached: " + curl_easy_strerror(code);
-    if (code == CURLE_URL_MALFORMAT || code == CURLE_PEER_FAILED_VERIFICATION
-        || code == CURLE_SSL_CACERT_BADFILE || code == CURLE_SSL_CERTPROBLEM)
+        "the schema registry " + url() + " cannot be reached: " + reply.error().message;
+    if (code == Errc::kInvalid)
         return Error{Errc::kInvalid,
                      what + ": check its URL and the settings schema.registry.ssl.*"};
     return Error{Errc::kUnavailable, what + ": waiting"};
@@ -122,7 +91,7 @@ Result<RegistryClient::Reply> RegistryClient::request(const std::string& path)
 
 Result<JsonDocument> RegistryClient::getFromCurrent(const std::string& path)
 {
-    FS_TRY(const Reply reply, request(path));
+    FS_TRY(const HttpResponse reply, request(path));
     JsonDocument body = JsonDocument::parse(reply.body).value_or(JsonDocument{});
     if (reply.status == 200 && !body["schema"].text.empty()) return body;
     const std::string said = readable(body["message"].text, 400);

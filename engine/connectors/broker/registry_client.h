@@ -1,6 +1,7 @@
 #pragma once
 // RegistryClient fetches schemas from a Confluent-compatible schema registry. A request blocks for
 // up to ten seconds for each URL. For one thread at a time.
+#include "engine/common/http/http_client.h"
 #include "engine/connectors/broker/feed_options.h"
 #include "engine/connectors/encoding/json_document.h"
 #include "engine/connectors/encoding/message_reader.h"
@@ -29,11 +30,7 @@ public:
     Result<RegisteredSchema> fetchLatest(const std::string& subject);
 
 private:
-    struct Reply {
-        long status = 0;
-        std::string body;
-    };
-    Result<Reply> request(const std::string& path);
+    Result<HttpResponse> request(const std::string& path);
     Result<JsonDocument> getFromCurrent(const std::string& path);
     Result<JsonDocument> get(const std::string& path);
     Result<RegisteredSchema> withReferences(const JsonDocument& schema, std::string name);

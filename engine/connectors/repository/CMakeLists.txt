@@ -5,5 +5,5 @@ fs_add_module(engine_repository
         aws_config.cpp aws_http_client.cpp aws_provider.cpp aws_temporary_keys.cpp
         local_file_storage.cpp s3_file_storage.cpp
     DEPENDS fs_engine_env
-    PRIVATE_DEPENDS fs_engine_broker fs_engine_env_real fs_engine_source fs_engine_wire PkgConfig::CURL PkgConfig::NATS PkgConfig::SODIUM
+    PRIVATE_DEPENDS fs_engine_broker fs_engine_env_real fs_engine_source fs_engine_wire fs_engine_http PkgConfig::NATS PkgConfig::SODIUM
         PkgConfig::CRYPTO nlohmann_json::nlohmann_json)

@@ -1,12 +1,10 @@
 #pragma once
 // AwsHttpClient sends one request at a time over a persistent connection. It neither signs nor
 // retries, and follows no redirect. One thread at a time; internal to this folder.
-#include "engine/common/base/shared_bytes.h"
-#include "engine/connectors/broker/handle.h"
+#include "engine/common/http/http_client.h"
 #include "engine/connectors/repository/s3_reply.h"
 
 #include <atomic>
-#include <curl/curl.h>
 
 namespace foreshard {
 
@@ -27,12 +25,11 @@ public:
     Result<S3Reply> send(const AwsHttpCall& call);
 
 private:
-    Result<S3Reply> perform(const AwsHttpCall& call, curl_slist* headers);
-    void adaptStallLimit(CURLcode outcome);
+    void adaptStallLimit(const Result<HttpResponse>& outcome);
 
     const std::atomic<bool>& ending_;
-    Handle<CURL, curl_easy_cleanup> curl_;
-    long writeStallSeconds_;
+    HttpClient http_;
+    Nanos writeStall_;
 };
 
 // For S3Request::time.

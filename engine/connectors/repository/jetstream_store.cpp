@@ -1,10 +1,10 @@
 #include "engine/connectors/repository/jetstream_store.h"
 
+#include "engine/common/base/piece_reader.h"
 #include "engine/common/base/sha256.h"
 #include "engine/connectors/broker/nats/jetstream_api.h"
 #include "engine/connectors/broker/nats/jetstream_trial.h"
 #include "engine/connectors/broker/nats/shared_nats.h"
-#include "engine/connectors/repository/piece_reader.h"
 #include "engine/common/wire/little_endian.h"
 
 #include <thread>

@@ -20,8 +20,6 @@ S3Connection::S3Connection(S3Address address, std::shared_ptr<S3CredentialSource
 
 Result<std::shared_ptr<S3CredentialSource>> S3Connection::prepare()
 {
-    if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
-        return Error{Errc::kIo, "libcurl cannot start: check its installation"};
     auto credentials = std::make_shared<S3CredentialSource>();
     FS_TRY_STATUS(credentials->check());
     return credentials;

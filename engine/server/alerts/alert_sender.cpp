@@ -1,10 +1,10 @@
 #include "engine/server/alerts/alert_sender.h"
 
+#include "engine/common/http/http_client.h"
 #include "engine/common/model/spoken_numbers.h"
 #include "engine/server/provision/child_process.h"
 #include "engine/server/report/diagnosis_report.h"
 
-#include <curl/curl.h>
 #include <nlohmann/json.hpp>
 #include <span>
 
@@ -23,37 +23,23 @@ Notification notificationWith(const std::string& job, const char* state, const s
     return {line, json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace)};
 }
 
-std::size_t discardReply(char*, std::size_t, std::size_t bytes, void*) { return bytes; }
-
-int isCancelled(void* cancelled, curl_off_t, curl_off_t, curl_off_t, curl_off_t)
-{
-    return *static_cast<const std::atomic<bool>*>(cancelled) ? 1 : 0;
-}
-
 Status postToWebhook(const std::string& url, const std::string& json,
                      const std::atomic<bool>& cancelled)
 {
-    const std::unique_ptr<CURL, void (*)(CURL*)> handle(curl_easy_init(), curl_easy_cleanup);
-    const std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers(
-        curl_slist_append(nullptr, "Content-Type: application/json"), curl_slist_free_all);
-    if (!headers || !handle) return Error{Errc::kUnavailable, "libcurl cannot start a request"};
-    curl_slist_append(headers.get(), "Expect:");
-    CURL* const easy = handle.get();
-    curl_easy_setopt(easy, CURLOPT_URL, url.c_str());
-    curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers.get());
-    curl_easy_setopt(easy, CURLOPT_POSTFIELDS, json.c_str());
-    curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discardReply);
-    curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
-    curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, isCancelled);
-    curl_easy_setopt(easy, CURLOPT_XFERINFODATA, &cancelled);
-    curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, long{kDeliveryTimeout / 1ms});
-    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(easy, CURLOPT_USERAGENT, "foreshard");
-    if (const CURLcode code = curl_easy_perform(easy); code != CURLE_OK)
-        return Error{Errc::kUnavailable, curl_easy_strerror(code)}.withAdvice(
-            "check the address and the server");
-    long status = 0;
-    curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+    const Result<HttpResponse> reply =
+        HttpClient().send({.method = "POST",
+                           .url = url,
+                           .headers = {"Content-Type: application/json"},
+                           .body = {json},
+                           .limits = {.total = kDeliveryTimeout},
+                           .usesProxy = true,
+                           .isCancelled = [&cancelled](std::uint64_t) { return cancelled.load(); },
+                           .onPiece = [](BytesView) { return true; }});
+    if (!reply.ok())
+        return reply.error()
+            .withCode(Errc::kUnavailable)
+            .withAdvice("check the address and the server");
+    const long status = reply->status;
     if (status / 100 == 2) return {};
     return Error{Errc::kUnavailable, "it answers with HTTP " + std::to_string(status)}.withAdvice(
         "check the address and the server's log");

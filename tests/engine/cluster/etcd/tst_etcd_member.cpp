@@ -28,14 +28,11 @@ public:
     bool compacts()
     {
         const std::string now = std::to_string(run({{}, {}, {}, {}, {{prefix}}}).revision);
-        Bytes answer;
-        const Result<long> status =
-            HttpLine(servers_.uri)
-                .post(
-                    servers_.uri.endpoints[0] + "/v3/kv/compaction", "{\"revision\":" + now + "}",
-                    [&](BytesView piece) { return !(answer += piece).empty(); },
-                    [](std::uint64_t) { return true; });
-        return status.ok() && answer.starts_with("{\"header\"");
+        const Result<HttpResponse> reply =
+            HttpClient().send({.method = "POST",
+                               .url = servers_.uri.endpoints[0] + "/v3/kv/compaction",
+                               .body = {"{\"revision\":" + now + "}"}});
+        return reply.ok() && reply->body.starts_with("{\"header\"");
     }
 
     const Strand& clock() const { return clock_; }

@@ -1,5 +1,6 @@
 #include "engine/common/env/real/files/direct_writer.h"
 
+#include "engine/common/base/piece_reader.h"
 #include "engine/common/env/real/posix_io.h"
 
 #include <algorithm>
@@ -16,28 +17,6 @@ constexpr std::size_t kDirectPageBytes = 4096;
 
 struct alignas(kDirectPageBytes) StagingBuffer {
     std::array<char, 1U << 20U> bytes;
-};
-
-class PieceReader {
-public:
-    explicit PieceReader(const Pieces& pieces) : next_(pieces.begin()) {}
-
-    // REQUIRES: so many bytes are left.
-    BytesView copyTo(char* to, std::size_t count)
-    {
-        for (std::size_t done = 0; done < count;) {
-            while (rest_.empty())
-                rest_ = *next_++;
-            const std::size_t part = rest_.copy(to + done, count - done);
-            rest_.remove_prefix(part);
-            done += part;
-        }
-        return {to, count};
-    }
-
-private:
-    Pieces::const_iterator next_;
-    BytesView rest_;
 };
 
 }  // namespace
@@ -61,10 +40,10 @@ Status DirectWriter::write(int fd, const Pieces& pieces, std::uint64_t position,
         const std::size_t left = end - position;
         const std::size_t intoPage = position % kDirectPageBytes;
         const bool isWhole = intoPage == 0 && left >= kDirectPageBytes;
-        const BytesView part =
-            reader.copyTo(kStaging->bytes.data(),
-                          isWhole ? std::min(left - left % kDirectPageBytes, kStaging->bytes.size())
-                                  : std::min(left, kDirectPageBytes - intoPage));
+        const std::size_t wanted =
+            isWhole ? std::min(left - left % kDirectPageBytes, kStaging->bytes.size())
+                    : std::min(left, kDirectPageBytes - intoPage);
+        const BytesView part(kStaging->bytes.data(), reader.read(kStaging->bytes.data(), wanted));
         FS_TRY_STATUS(isWhole ? writePages(fd, part, position, path)
                               : writeAt(fd, part, position, path));
         position += part.size();

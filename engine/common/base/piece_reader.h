@@ -1,5 +1,5 @@
 #pragma once
-// Reads pieces as if they were one. Borrows them. Pure; internal to this folder.
+// Reads pieces as if they were one. Borrows them. Pure.
 #include "engine/common/base/shared_bytes.h"
 
 namespace foreshard {
