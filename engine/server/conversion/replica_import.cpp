@@ -35,7 +35,7 @@ pl::FrameNumbers framesBefore(std::uint64_t firstBatch, const ControlState& stat
     pl::FrameNumbers frames;
     const pl::Floors floors(state);
     for (const auto& [shard, owner] : state.assignment.shards)
-        if (firstBatch > 1) frames[shard] = pl::frameOf(floors.kept, shard);
+        if (firstBatch > 1) frames[shard] = pl::frameNumberOf(floors.kept, shard);
     return frames;
 }
 

@@ -46,16 +46,16 @@ Result<std::unique_ptr<BoxStore>> openUpTo(Env& env, const DataDirectory& data, 
     FS_TRY_STATUS(segments.truncateAfter(batch));
     FS_TRY(const std::uint32_t count, segments.count());
     return BoxStore::open(env, {data.boxes(), std::max(count, 1U)},
-                          [&floors](ShardId shard) { return frameOf(floors, shard); });
+                          [&floors](ShardId shard) { return frameNumberOf(floors, shard); });
 }
 
 bool hasFrames(BoxStore& boxes, const Floors& floors, const FrameNumbers& ends)
 {
     for (const auto& [shard, last] : ends) {
-        for (FrameNo n = last; n > frameOf(floors.restored, shard); --n) {
+        for (FrameNo n = last; n > frameNumberOf(floors.restored, shard); --n) {
             const FrameEntry* frame = boxes.core().find(shard, n);
             if (frame == nullptr) return false;
-            if (n > frameOf(floors.required, shard) && !boxes.read(*frame).ok()) return false;
+            if (n > frameNumberOf(floors.required, shard) && !boxes.read(*frame).ok()) return false;
         }
     }
     return true;
@@ -64,7 +64,7 @@ bool hasFrames(BoxStore& boxes, const Floors& floors, const FrameNumbers& ends)
 bool anyAbove(const LoggedBatch& batch, std::size_t frames, const FrameNumbers& floors)
 {
     for (std::size_t i = 0; i < frames; ++i)
-        if (batch.headers[i].n > frameOf(floors, batch.headers[i].shard)) return true;
+        if (batch.headers[i].n > frameNumberOf(floors, batch.headers[i].shard)) return true;
     return false;
 }
 

@@ -24,7 +24,7 @@ FrameNo oldestFallback(const std::vector<CheckpointInfo>& listed)
 bool isBelow(const Mark& mark, const FrameNumbers& floors)
 {
     return std::ranges::all_of(mark.frames, [&floors](const auto& last) {
-        return last.second <= frameOf(floors, last.first);
+        return last.second <= frameNumberOf(floors, last.first);
     });
 }
 
@@ -57,7 +57,7 @@ Mark takeMark(NumberReader& in)
 
 }  // namespace
 
-FrameNo frameOf(const FrameNumbers& numbers, ShardId shard)
+FrameNo frameNumberOf(const FrameNumbers& numbers, ShardId shard)
 {
     const auto found = numbers.find(shard);
     return found == numbers.end() ? 0 : found->second;

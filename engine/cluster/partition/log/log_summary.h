@@ -9,7 +9,7 @@ namespace foreshard::partition_log {
 // A frame number for each shard; 0 for a shard that is not listed.
 using FrameNumbers = std::map<ShardId, FrameNo>;
 
-FrameNo frameOf(const FrameNumbers& numbers, ShardId shard);
+FrameNo frameNumberOf(const FrameNumbers& numbers, ShardId shard);
 
 // A floor is the last frame of a shard that is not needed.
 struct Floors {

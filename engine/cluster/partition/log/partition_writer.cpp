@@ -131,7 +131,7 @@ void PartitionWriter::propose(ControlChange change, LogIndex expectVersion, Done
     if (old == nullptr) return journal_->propose(std::move(change), expectVersion, std::move(done));
     summary_.forgetBefore(options_.budget->logStart);
     // The local boxes may reach further back than the log, but a successor has only the log.
-    if (old->n < frameOf(summary_.marks.front().frames, old->shard)) {
+    if (old->n < frameNumberOf(summary_.marks.front().frames, old->shard)) {
         return done(Error{Errc::kStale,
                           "retention has deleted the records after this checkpoint from the "
                           "partition log: choose a newer checkpoint"});
