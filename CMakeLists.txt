@@ -11,6 +11,7 @@ option(FORESHARD_PRECOMPILE "Precompile the headers that most files read" OFF)
 option(FORESHARD_DEFER_LIBRARIES "Load the client libraries at their first use" OFF)
 option(FORESHARD_QUICK_BUILD "Optimise less, to shorten a first build" OFF)
 option(FORESHARD_UNITY "Compile several sources of a library as one unit" OFF)
+option(FORESHARD_SHARE_UNITS "With FORESHARD_UNITY, compile small libraries together" OFF)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
     message(FATAL_ERROR "${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}, and Foreshard needs "
         "GCC 16: install it, set CC and CXX to it, and run ./dev clean")

@@ -58,7 +58,7 @@ def lint_units(files: list[str], build: pathlib.Path) -> list[Unit]:
         if sources := [path for path in unit.files if path in pending]:
             pending.difference_update(sources)
             # Most checks skip a name that comes from a macro, so nothing is renamed here.
-            units += [Unit(part, unit.flags) for part in group(sources, rename=False)]
+            units += [Unit(part, unit.flags) for part in group(sources, len(sources), rename=False)]
     # Headers, and sources that this configuration does not build, borrow their folder's flags.
     for path in sorted(pending) + [path for path in files if path.endswith(".h")]:
         folder = os.path.dirname(path)

@@ -27,9 +27,14 @@ endmacro()
 # command lines, so that a later full build does not compile them again.
 function(fs_optimise_less target)
     get_target_property(options ${target} COMPILE_OPTIONS)
-    if(NOT options MATCHES "-Og" AND NOT target STREQUAL "fs_engine_base")
+    if(NOT options MATCHES "-Og" AND NOT target MATCHES "^fs_(engine_base|precompiled_)")
         target_compile_options(${target} PRIVATE -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
     endif()
+endfunction()
+
+# For a library that the quick build omits, or whose names clash: see ForeshardSharedUnits.cmake.
+function(fs_keep_own_units target)
+    set_target_properties(${target} PROPERTIES FS_OWN_UNITS ON)
 endfunction()
 
 # Runs moc on the headers of this folder that have Q_OBJECT. Unlike AUTOMOC, it does not have moc

@@ -3,6 +3,12 @@
 
 find_program(PYTHON_PROGRAM python3 REQUIRED)
 set(FORESHARD_UNITS ${CMAKE_BINARY_DIR}/units)
+# Larger units shorten a full build, and lengthen the build after one edit.
+set(FORESHARD_UNIT_SOURCES 24)
+if(FORESHARD_SHARE_UNITS)
+    set(FORESHARD_UNIT_SOURCES 40)
+endif()
+include(${CMAKE_CURRENT_LIST_DIR}/ForeshardSharedUnits.cmake)
 
 # Sets `result` to the sources that units replace, as paths from the root.
 function(fs_take_sources target result)
@@ -52,14 +58,21 @@ function(fs_use_units)
         if(folder MATCHES "^tests" OR (FORESHARD_UNITY AND folder MATCHES "^(app|engine|ui)"))
             fs_take_sources(${target} sources)
             if(sources)
-                string(APPEND listing "${target};${sources}\n")
+                fs_choose_host(${target} ${folder} "${sources}" host)
+                set_property(TARGET ${host} APPEND PROPERTY FS_UNIT_SOURCES ${sources})
                 list(APPEND inputs ${sources})
             endif()
         endif()
     endforeach()
+    foreach(target IN LISTS targets)
+        get_target_property(sources ${target} FS_UNIT_SOURCES)
+        if(sources)
+            string(APPEND listing "${target};${sources}\n")
+        endif()
+    endforeach()
     file(WRITE ${FORESHARD_UNITS}/targets.txt "${listing}")
     set(script ${PYTHON_PROGRAM} -B cmake/units.py)
-    execute_process(COMMAND ${script} plan ${FORESHARD_UNITS}
+    execute_process(COMMAND ${script} plan ${FORESHARD_UNITS} ${FORESHARD_UNIT_SOURCES}
         WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} COMMAND_ERROR_IS_FATAL ANY)
     add_custom_target(fs_units DEPENDS ${FORESHARD_UNITS}/written)
     include(${FORESHARD_UNITS}/units.cmake)

@@ -11,6 +11,7 @@ TYPE = re.compile(r"^(?:class|struct|enum class|enum) (\w+)[^\w:;]", re.M)
 FUNCTION_OR_VALUE = re.compile(r"^(?!namespace|template|class|struct|enum)"
                                r"[A-Za-z](?:[^\n=({<]|<[^\n=]*?>)* (\w+)(?: =|[\[;({])", re.M)
 CONSTANT = re.compile(r"\bconst(?:expr)? [^\n=(]*?[ >*&](k[A-Z]\w*)(?: =|[\[{(])")
+UNSCOPED_ENUM = re.compile(r"^enum (?!class)[^{;]*\{([^}]*)\}", re.M)
 ANONYMOUS = re.compile(r"^namespace \{$.*?^\}  // namespace$", re.M | re.S)
 
 
@@ -40,7 +41,9 @@ def headers(path: str) -> frozenset[str]:
 
 
 def names_in(source: str) -> set[str]:
-    return {*TYPE.findall(source), *FUNCTION_OR_VALUE.findall(source)} - {"operator", "main"}
+    enumerators = re.findall(r"(?:^|,)\s*(\w+)", ",".join(UNSCOPED_ENUM.findall(source)))
+    names = {*TYPE.findall(source), *FUNCTION_OR_VALUE.findall(source), *enumerators}
+    return names - {"operator", "main"}
 
 
 @functools.cache

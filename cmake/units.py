@@ -1,6 +1,7 @@
 """Combines sources into translation units, so that their headers are compiled once.
 
-Usage, in the source folder: units.py plan|write FOLDER. ForeshardUnity.cmake runs both.
+Usage, in the source folder: units.py plan FOLDER SOURCES_MAX, or units.py write FOLDER.
+ForeshardUnity.cmake runs both.
 `plan` reads FOLDER/targets.txt, with a line "target;source;..." for each target, and chooses the
 units. `write` updates the text of these units after a source has changed.
 """
@@ -12,8 +13,6 @@ import sys
 
 import source_scan as scan
 
-# Larger units shorten a full build, and lengthen the build after one edit.
-SOURCES_MAX = 24
 TESTS_MAX = 12
 # A target's precompiled headers are chosen by which of these most of its units include.
 EXPENSIVE_HEADERS = {"engine": "engine/job/assembly/engine_parts.h",
@@ -53,13 +52,15 @@ def clashes(one: str, other: str, rename: bool) -> bool:
     mine, theirs = scan.local(one), scan.declared(other)
     if rename:
         mine, theirs = mine - scan.private(one), theirs - scan.private(other)
-    return bool(mine & theirs or (mine - scan.imported(one)) & scan.imported(other))
+    # In the other source's anonymous namespace, a local name would hide one from a header.
+    hiding = (mine - scan.imported(one)) | (mine & scan.mentioned(other))
+    return bool(mine & theirs or hiding & scan.imported(other))
 
 
-def group(sources: list[str], rename: bool = True) -> list[list[str]]:
+def group(sources: list[str], most: int, rename: bool = True) -> list[list[str]]:
     """Without `rename`, sources that declare the same name go into different units."""
     alone = [path for path in sources if not is_test(path) and stands_alone(path)]
-    most = TESTS_MAX if any(map(is_test, sources)) else SOURCES_MAX
+    most = TESTS_MAX if any(map(is_test, sources)) else most
     size = math.ceil(len(sources) / math.ceil(len(sources) / most)) + 1
     units: list[list[str]] = []
     for path in sorted(set(sources) - set(alone)):
@@ -115,12 +116,12 @@ def update(path: pathlib.Path, text: str) -> None:
         path.write_text(text)
 
 
-def plan(folder: pathlib.Path) -> None:
+def plan(folder: pathlib.Path, most: int) -> None:
     units: dict[str, list[str]] = {}
     script = ""
     for line in (folder / "targets.txt").read_text().splitlines():
         target, *sources = line.split(";")
-        own = {f"{target}_{index}.cpp": unit for index, unit in enumerate(group(sources))}
+        own = {f"{target}_{index}.cpp": unit for index, unit in enumerate(group(sources, most))}
         shared = [name for name, header in EXPENSIVE_HEADERS.items()
                   if 2 * sum(any(header in scan.headers(path) for path in unit)
                              for unit in own.values()) >= len(own)]
@@ -136,6 +137,10 @@ def write(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3 or sys.argv[1] not in ("plan", "write"):
-        sys.exit(__doc__)
-    (plan if sys.argv[1] == "plan" else write)(pathlib.Path(sys.argv[2]))
+    match sys.argv[1:]:
+        case ["plan", name, limit]:
+            plan(pathlib.Path(name), int(limit))
+        case ["write", name]:
+            write(pathlib.Path(name))
+        case _:
+            sys.exit(__doc__)

@@ -16,3 +16,4 @@ fs_add_module(app_bench
         fs_engine_broker PkgConfig::NATS PkgConfig::RDKAFKA PkgConfig::ZLIB tsl::robin_map)
 # Its line() would be ambiguous with the one of text_line.h.
 set_source_files_properties(report.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+fs_keep_own_units(fs_app_bench)

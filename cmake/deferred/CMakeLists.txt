@@ -10,7 +10,7 @@ endif()
 # fs_find_deferred_library(CURL libcurl)
 # Like pkg_check_modules(), defines PkgConfig::CURL. The program may use only its functions, not its data.
 function(fs_find_deferred_library name module)
-    pkg_check_modules(${name} REQUIRED IMPORTED_TARGET ${module})
+    pkg_check_modules(${name} REQUIRED IMPORTED_TARGET GLOBAL ${module})
     if(NOT TARGET fs_deferred_loader)
         return()
     endif()

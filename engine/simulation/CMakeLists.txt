@@ -23,3 +23,4 @@ fs_add_module(engine_simulation
         fs_engine_cluster_nodes fs_partition_log fs_partition_repair fs_partition_savepoint
         fs_partition_producers fs_engine_job_change fs_engine_generation fs_engine_change_planner
         fs_engine_cluster_worker fs_server_seeding)
+fs_keep_own_units(fs_engine_simulation)

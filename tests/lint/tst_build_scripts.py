@@ -25,8 +25,8 @@ class BuildScripts(unittest.TestCase):
         main = "int a();\nint b();\nint main() { return 10 * a() + b(); }\n"
         for name, text in {**files, "main.cpp": main, "targets.txt": "lib;a.cpp;b.cpp\n"}.items():
             (self.folder / name).write_text(text)
-        for step in ("plan", "write"):
-            subprocess.run([sys.executable, "-B", ROOT / "cmake/units.py", step, "."],
+        for step in (("plan", ".", "24"), ("write", ".")):
+            subprocess.run([sys.executable, "-B", ROOT / "cmake/units.py", *step],
                            cwd=self.folder, check=True)
         units = json.loads((self.folder / "units.json").read_text())
         subprocess.run(["c++", "main.cpp", *units], cwd=self.folder, check=True)
@@ -42,6 +42,18 @@ class BuildScripts(unittest.TestCase):
             "b.h": "#pragma once\ninline int pick(double) { return 2; }\n",
             "a.cpp": source("a", "int pick(int) { return 1; }", "pick(0)"),
             "b.cpp": source("b", "", "pick(0)", '#include "b.h"\n')}), (1, 12))
+
+    def test_a_local_function_does_not_hide_one_from_a_common_header(self):
+        include = '#include "pick.h"\n'
+        self.assertEqual(self.build({
+            "pick.h": "#pragma once\ninline int pick(double) { return 2; }\n",
+            "a.cpp": source("a", "int pick(int) { return 1; }", "pick(0)", include),
+            "b.cpp": source("b", "int two() { return pick(0); }", "two()", include)}), (2, 12))
+
+    def test_local_enumerators_of_one_name_keep_their_values(self):
+        self.assertEqual(self.build({
+            "a.cpp": source("a", "enum Page {\n    kNone,\n    kOwn\n};", "kOwn"),
+            "b.cpp": source("b", "enum Tab {\n    kOwn = 2\n};", "kOwn")}), (1, 12))
 
     def test_a_name_that_is_also_a_method_keeps_sources_apart(self):
         helper, include = "int pick(Box box) {{ return box.pick() + {}; }}", '#include "box.h"\n'

@@ -5,3 +5,4 @@ fs_add_module(engine_expression
         text_kernels.cpp time_kernels.cpp
     DEPENDS fs_engine_model
     PRIVATE_DEPENDS PkgConfig::SQLITE)
+fs_keep_own_units(fs_engine_expression) # the sinks have an SqlValue too
