@@ -1,18 +1,22 @@
 # Half of a build would go into reading the same headers again and again. Included when all targets
 # are declared: each gets the largest set of headers that it includes. A target to which a library
-# adds flags of its own reads the headers as ever, and so do all presets but `dev`: a missing
+# adds flags of its own reads the headers as ever, and so do some presets: a missing
 # #include shows in those.
 
+# Each set also exists for -Og, as NAME_quick: after a header with `#pragma GCC pop_options`, such as
+# <immintrin.h>, GCC would optimise the rest of a unit at the level of the precompiled headers.
 function(fs_precompile name)
     cmake_parse_arguments(ARG "" "" "HEADERS;DEPENDS" ${ARGN})
     file(CONFIGURE OUTPUT precompiled.cpp CONTENT "")
-    set(target fs_precompiled_${name})
-    add_library(${target} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/precompiled.cpp)
-    target_link_libraries(${target} PRIVATE fs_common ${ARG_DEPENDS})
-    target_compile_options(${target} PRIVATE -pthread)
-    target_precompile_headers(${target} PRIVATE <algorithm> <array> <atomic> <charconv> <chrono>
-        <cmath> <deque> <filesystem> <functional> <map> <memory> <mutex> <optional> <set> <span> <string>
-        <thread> <variant> <vector> <engine/common/base/result.h> <engine/common/base/time.h> ${ARG_HEADERS})
+    foreach(target IN ITEMS fs_precompiled_${name} fs_precompiled_${name}_quick)
+        add_library(${target} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/precompiled.cpp)
+        target_link_libraries(${target} PRIVATE fs_common ${ARG_DEPENDS})
+        target_compile_options(${target} PRIVATE -pthread)
+        target_precompile_headers(${target} PRIVATE <algorithm> <array> <atomic> <charconv> <chrono>
+            <cmath> <deque> <filesystem> <functional> <map> <memory> <mutex> <optional> <set> <span> <string>
+            <thread> <variant> <vector> <engine/common/base/result.h> <engine/common/base/time.h> ${ARG_HEADERS})
+    endforeach()
+    target_compile_options(fs_precompiled_${name}_quick PRIVATE -Og)
 endfunction()
 
 fs_precompile(base)
@@ -46,10 +50,6 @@ function(fs_precompiled_for target result)
     set(${result} "${name}" PARENT_SCOPE)
 endfunction()
 
-# Since GCC 13, -O2 implies two flags on x86, and a unit without them silently ignores the headers.
-include(CheckCXXCompilerFlag)
-check_cxx_compiler_flag(-munroll-only-small-loops FORESHARD_HAS_SMALL_UNROLL)
-
 fs_compiled_targets(${CMAKE_SOURCE_DIR} FORESHARD_TARGETS)
 foreach(target IN LISTS FORESHARD_TARGETS)
     if(FORESHARD_QUICK_BUILD)
@@ -57,13 +57,13 @@ foreach(target IN LISTS FORESHARD_TARGETS)
     endif()
     fs_precompiled_for(${target} headers)
     if(headers)
+        get_target_property(options ${target} COMPILE_OPTIONS)
+        if(options MATCHES "-Og")
+            string(APPEND headers _quick)
+        endif()
         target_precompile_headers(${target} REUSE_FROM fs_precompiled_${headers})
         # The compiler takes them only with the flags that they were made with.
         target_compile_options(${target} PRIVATE -fPIC -pthread)
-        get_target_property(options ${target} COMPILE_OPTIONS)
-        if(FORESHARD_HAS_SMALL_UNROLL AND options MATCHES "-Og")
-            target_compile_options(${target} PRIVATE -munroll-only-small-loops -mvzeroupper)
-        endif()
         # GCC 12 says these of std::string's move when, and only when, that is precompiled.
         target_compile_options(${target} PRIVATE
             $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread>)
