@@ -103,7 +103,7 @@
     <message><source>Show the forecast</source><translation>Prognose zeigen</translation></message>
     <message><source>Show the shards</source><translation>Shards zeigen</translation></message>
     <message><source>Show the machines and logs</source><translation>Maschinen und Logs zeigen</translation></message>
-    <message><source>Time: %1. Busy threads: %2, waiting for a processor: %3.</source><translation>Zeit: %1. Beschäftigte Threads: %2, auf einen Prozessor wartend: %3.</translation></message>
+    <message><source>Busy threads: %2, waiting for a processor: %3. Of that busy time: %1.</source><translation>Beschäftigte Threads: %2, auf einen Prozessor wartend: %3. Von dieser Arbeitszeit: %1.</translation></message>
     <message><source>%1. Effect: %2.</source><translation>%1. Auswirkung: %2.</translation></message>
     <message><source>Incident, resolved after %1, began %2</source><translation>Vorfall, behoben nach %1, Beginn %2</translation></message>
     <message><source>Incident, open for %1, began %2</source><translation>Vorfall, offen seit %1, Beginn %2</translation></message>

@@ -106,7 +106,7 @@ QString timeAccountText(const ClusterSnapshot& snapshot)
             parts << QStringLiteral("%1 %2\u00A0%").arg(workText(one.kind)).arg(percent);
     }
     const auto rounded = [](double threads) { return formatRatio(threads); };
-    return QObject::tr("Time: %1. Busy threads: %2, waiting for a processor: %3.")
+    return QObject::tr("Busy threads: %2, waiting for a processor: %3. Of that busy time: %1.")
         .arg(parts.join(QStringLiteral(", ")), rounded(all), rounded(waiting));
 }
 
