@@ -351,6 +351,13 @@ class Deploy(ProgramTest):
         self.addCleanup(machine.terminate)
         self.wait_for(lambda: self.json("status").get("job"))
 
+    def test_a_comment_without_an_end_does_not_drop_the_rest_of_the_job(self):
+        self.up()
+        job = self.job(more="/* Next:\nCREATE MATERIALIZED VIEW lost AS SELECT count(*) FROM t;")
+        self.assertIn("the comment does not end", self.refusal("deploy", job))
+        self.assertIn("the comment does not end",
+                      self.call("start", "--data", "other", "--sql", job, code=2).stderr)
+
     def test_only_an_operator_deploys_and_sees_the_connections(self):
         self.up(machines=2)
         on_node = self.call("ctl", "--connect", f"ipc://{self.cluster}/m1/ctl.sock", "job",

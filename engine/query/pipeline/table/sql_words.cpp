@@ -9,7 +9,8 @@ std::vector<std::string_view> wordsOfSql(std::string_view text)
     std::vector<std::string_view> words;
     while (!text.empty()) {
         const SqlLexeme lexeme = firstSqlLexeme(text);
-        const bool isComment = lexeme.kind == SqlLexeme::Kind::kComment && !text.starts_with("/*+");
+        const bool isComment = lexeme.kind == SqlLexeme::Kind::kComment && lexeme.unclosed == 0
+                               && !text.starts_with("/*+");
         if (!isComment && lexeme.kind != SqlLexeme::Kind::kSpace)
             words.push_back(text.substr(0, lexeme.length));
         text.remove_prefix(lexeme.length);

@@ -7,7 +7,7 @@
 namespace foreshard::sql {
 
 // Names, numbers, quoted texts and single symbols, as views of `text`. Comments are left out,
-// except hints.
+// except those that the compiler must see to refuse them: hints, and a comment without an end.
 std::vector<std::string_view> wordsOfSql(std::string_view text);
 
 // Without the quotes around it, if it has any.
