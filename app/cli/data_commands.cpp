@@ -176,6 +176,10 @@ int results(const ResultFlags& flags)
     if (!query.key) std::swap(query.rows, rows);
     const auto folders = foldersToRead(
         data, partition, query.asOf ? Reading::kRecords : Reading::kState, !query.asOf);
+    // The machines have the job's environment variables and files, which this process may lack.
+    if (!folders.ok() && folders.error().code == Errc::kInvalid && !partition && !query.asOf
+        && isRunningCluster(data))
+        return remoteResults(flags);
     if (!folders.ok()) return reportError(folders.error());
     std::deque<PosixDisk> disks;
     std::vector<ResultSource> sources;

@@ -70,6 +70,11 @@ std::string dataDirectoryIn(const std::string& path)
     return stopped.empty() ? path : stopped;
 }
 
+bool isRunningCluster(const std::string& path)
+{
+    return kindOfDirectory(path) != DirectoryKind::kOther && socketOfDirectory(path).ok();
+}
+
 void addOrigin(CLI::App& command, Origin& origin)
 {
     origin.command = command.get_name();

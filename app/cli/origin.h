@@ -21,6 +21,7 @@ DirectoryKind kindOfDirectory(const std::string& path);
 std::string absoluteFolder(const std::string& path);
 // `path` itself, unless it is a local cluster: then one of its machines, a running one if possible.
 std::string dataDirectoryIn(const std::string& path);
+bool isRunningCluster(const std::string& path);
 
 struct Origin {
     std::string data;

@@ -11,6 +11,7 @@ import subprocess
 import types
 import time
 import unittest
+import unittest.mock
 from unittest import mock
 
 from partitioned import NatsOrders, worker_pids
@@ -357,6 +358,16 @@ class Deploy(ProgramTest):
         self.assertIn("the comment does not end", self.refusal("deploy", job))
         self.assertIn("the comment does not end",
                       self.call("start", "--data", "other", "--sql", job, code=2).stderr)
+
+    def test_results_need_no_variable_that_only_the_machines_have(self):
+        with unittest.mock.patch.dict(os.environ, SHOP_PASSWORD="sesame"):
+            self.up(machines=2, partitions=2)
+        self.ctl("job", "deploy", self.job(
+            more="CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM t",
+            options=", user = 'reader', password = '${SHOP_PASSWORD}'"))
+        self.await_partitions(lambda row: row["state"] == "running")
+        self.wait_for(lambda: self.call("results", "--data", self.cluster, code=None).stdout
+                      == f"n\n{len(self.orders.lines)}\n")
 
     def test_only_an_operator_deploys_and_sees_the_connections(self):
         self.up(machines=2)
