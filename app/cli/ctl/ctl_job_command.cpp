@@ -121,7 +121,8 @@ std::string missingConfirmation(const JobChangePlan& plan, const CtlJobFlags& fl
     if (flags.fromNow)
         return "keep --from-now and add --reprocess, which recomputes only the outputs that cannot "
                "continue";
-    return "confirm that with --reprocess; if only a filter changes, --from-now keeps the results";
+    return "confirm that with --reprocess; if only a filter or an expression changes, --from-now "
+           "may keep the results";
 }
 
 // The coordinator is replaced at a switch, so the cluster may be silent for a while.

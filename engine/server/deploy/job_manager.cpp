@@ -59,7 +59,7 @@ Status checkArguments(const ManageJobCommand& command)
     if (const std::string option = sql::optionWithPassword(command.sql); !option.empty())
         return Error{Errc::kInvalid, "the table option '" + option + "' contains a password"}
             .withAdvice(
-                "use a settings file, or ${NAME} for an environment variable of the machines");
+                "write ${NAME} in its place, and set that environment variable on every machine");
     if (command.action == JobAction::kRescale
         && (command.partitions == 0 || command.partitions > PartitionShare::kCountMax))
         return Error{Errc::kInvalid, "invalid number of partitions: use 1 to "
