@@ -57,6 +57,7 @@ std::string convergenceOf(const RestoreFacts::Sink& sink)
     const std::string rewind =
         sink.retracts ? "the restore rewinds its values, so the old job must have stopped; " : "";
     return rewind
+           + (sink.isRewritable ? "without --resink, " : "")
            + "no row is deleted, even if a later version of the job wrote it, and the job writes "
              "the newer rows again by their keys";
 }

@@ -48,7 +48,8 @@ class RestoredSinks(PartitionedTest):
 
     def test_one_backup_is_restored_twice_with_the_announced_repeats(self):
         plan = self.restore("second", "--dry-run").stdout
-        self.assertRegex(plan, "out.db.*again by their keys\n.*lines.jsonl.*--accept-repeats")
+        self.assertRegex(plan, "out.db.*without --resink, no row is deleted.*again by their keys\n"
+                               ".*lines.jsonl.*--accept-repeats")
         self.assertFalse((self.folder / "second").exists())
         self.assertEqual(self.counted(), 50)
 
