@@ -231,10 +231,11 @@ void addLosses(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& 
                         "run `foreshard rejects --reason lost-input`, and raise the retention"}});
     const double rejected = recent(&Counts::rejected);
     const double input = recent(&Counts::read) + rejected;
+    const std::string& last = status.source.lastReject;  // empty after a worker's restart
     if (rejected > std::max(1.0, kLossShareMax * input))
         all.push_back({{finding::kRowsRejected, kWarning,
-                        spokenPercent(rejected / input)
-                            + " of the new rows are rejected: " + shown(status.source.lastReject),
+                        spokenPercent(rejected / input) + " of the new rows are rejected"
+                            + (last.empty() ? "" : ": " + shown(last)),
                         "run `foreshard rejects`, and correct the producer or the table"}});
     if (const double late = recent(&Counts::late); late > std::max(1.0, kLossShareMax * input))
         all.push_back({{finding::kRowsLate, kWarning,

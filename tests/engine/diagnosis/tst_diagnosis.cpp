@@ -93,6 +93,18 @@ private Q_SLOTS:
         QVERIFY(diagnosis.summary.starts_with("20 s behind and growing: "));
     }
 
+    void rejectedRows_withoutAKnownCause_endTheirSentence()
+    {
+        ClusterSnapshot status = runningJob();
+        DiagnosisCore core;
+        Diagnosis diagnosis;
+        for (int second = 0; second <= 30; ++second, status.wallMs += 1000) {
+            status.source.recordsRejected += 10;
+            diagnosis = core.observe(status, {});
+        }
+        QCOMPARE(diagnosis.findings.at(0).text, "100 % of the new rows are rejected");
+    }
+
     void slowSink_onABusyMachine_isNotTakenForStarvation()
     {
         ClusterSnapshot status = runningJob();
