@@ -38,7 +38,10 @@ Status postToWebhook(const std::string& url, const std::string& json,
     if (!reply.ok())
         return reply.error()
             .withCode(Errc::kUnavailable)
-            .withAdvice("check the address and the server");
+            .withAdvice(
+                reply.error().code == Errc::kInvalid
+                    ? "check the address, and that the system's trust store has the server's CA"
+                    : "check the address and the server");
     const long status = reply->status;
     if (status / 100 == 2) return {};
     return Error{Errc::kUnavailable, "it answers with HTTP " + std::to_string(status)}.withAdvice(
