@@ -204,7 +204,8 @@ HttpRequest EtcdClient::requestOf(const std::string& url, const std::string& bod
     return request;
 }
 
-Result<HttpResponse> EtcdClient::post(const std::string& url, const std::string& body, Nanos patience)
+Result<HttpResponse> EtcdClient::post(const std::string& url, const std::string& body,
+                                      Nanos patience)
 {
     const std::size_t rounds = std::min<std::size_t>(timeouts_ / servers_.uri.endpoints.size(), 3);
     const Instant until = servers_.clock.now() + patience * (1 << rounds);
@@ -232,7 +233,8 @@ Result<std::string> EtcdClient::authenticate(const std::string& endpoint)
     const Json request = {{"name", credentials.user}, {"password", credentials.password}};
     const std::string body = request.dump(-1, ' ', false, Json::error_handler_t::replace);
     token_.clear();  // etcd refuses even a login that carries an expired token
-    FS_TRY(const HttpResponse reply, post(endpoint + "/v3/auth/authenticate", body, kLoginPatience));
+    FS_TRY(const HttpResponse reply,
+           post(endpoint + "/v3/auth/authenticate", body, kLoginPatience));
     const Json answer = parse(reply.body);
     const Json& value = at(answer, "token");
     std::string token = value.is_string() ? value.get<std::string>() : "";
@@ -245,7 +247,7 @@ Result<std::string> EtcdClient::authenticate(const std::string& endpoint)
 }
 
 Result<HttpResponse> EtcdClient::postLoggedIn(const std::string& endpoint, const char* path,
-                                           const std::string& body)
+                                              const std::string& body)
 {
     const std::string token = servers_.login.token();
     token_ = token;

@@ -87,7 +87,7 @@ private:
     template <class T, class Read>
     Result<T> call(const char* path, const std::string& body, const Read& read);
     Result<HttpResponse> postLoggedIn(const std::string& endpoint, const char* path,
-                                   const std::string& body);
+                                      const std::string& body);
     Result<std::string> authenticate(const std::string& endpoint);
     Result<HttpResponse> post(const std::string& url, const std::string& body, Nanos patience);
     HttpRequest requestOf(const std::string& url, const std::string& body) const;

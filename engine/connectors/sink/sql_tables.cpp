@@ -337,7 +337,8 @@ Result<SqlTables> SqlTables::of(OutputLayout layout, const std::string& name, bo
     } else {
         for (const OperatorLayout& one : layout.operators)
             made.tables_.push_back(resultTable(
-                layout, one, layout.operators.size() > 1 ? name + '_' + lowerCase(one.name) : name));
+                layout, one,
+                layout.operators.size() > 1 ? name + '_' + lowerCase(one.name) : name));
         if (layout.timed)
             made.tables_.push_back(resultTable(layout, lateRows(layout), name + "_late"));
     }

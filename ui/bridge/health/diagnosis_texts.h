@@ -15,7 +15,7 @@ const Finding* findingWith(const ClusterSnapshot& snapshot, std::string_view cod
 Remedy remedyOf(const Finding& finding);
 // The first one has the diagnosis's sentence.
 std::vector<HealthPart> alertPartsOf(const ClusterSnapshot& snapshot);
-// "Busy threads: … Of that busy time: functions 94 %, operators 4 %"; empty if it is not measured.
+// "Busy threads: … Of that busy time: functions 94 %, operators 4 %"; empty if unmeasured.
 QString timeAccountText(const ClusterSnapshot& snapshot);
 // Its causes and its effect.
 QString incidentText(const Incident& incident);

@@ -40,7 +40,7 @@ class SqlLexerTest final : public QObject {
 private Q_SLOTS:
     void statement_isSplitAsPostgreSqlDoes()
     {
-        QCOMPARE(lexemesOf("a$b,größe>=1.5e3+$1 --x;\r;"), "a$b|,|größe|>|=|1.5e3|+|$1|--x;|;|");
+        QCOMPARE(lexemesOf("a$b,für>=1.5e3+$1 --x;\r;"), "a$b|,|für|>|=|1.5e3|+|$1|--x;|;|");
         QCOMPARE(lexemesOf("date'1' ${X}"), "date|'1'|$|{|X|}|");
     }
 
