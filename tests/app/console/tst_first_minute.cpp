@@ -76,7 +76,7 @@ private Q_SLOTS:
         addControls(rig.window(), controls);
         rig.window().consoleActions().demo->trigger();
         QVERIFY(rig.says("1 of 4") && rig.window().current()->showView(u"overview"_s));
-        QVERIFY(rig.says("Time:"));
+        QVERIFY(rig.says("Of that busy time:"));
         addControls(rig.window(), controls);
         qInfo("%zu controls", controls.size());
         QVERIFY(controls.size() > 20 && controls.size() <= 40);
