@@ -99,7 +99,7 @@ public:
             return Error{Errc::kUnavailable, "libcurl cannot start a request"};
         const Status status = awaitEnd(multi);
         curl_multi_remove_handle(multi, easy_);
-        FS_TRY_STATUS(status);
+        if (!status.ok()) return status.error();
         return HttpResponse{infoOf<long>(easy_, CURLINFO_RESPONSE_CODE), std::move(body_)};
     }
 
