@@ -2,6 +2,7 @@
 
 #include "engine/cluster/jobs/job_catalog.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/server/generation/catch_up_watch.h"
 #include "engine/server/local_cluster/readiness.h"
 #include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/cluster_client.h"
@@ -16,25 +17,8 @@ namespace {
 constexpr Nanos kLookAtCatchUpEvery = 700ms;
 constexpr Nanos kSayCatchUpEvery = 10s;
 constexpr Nanos kLeaderSilenceMin = 30s;  // covers an election
-constexpr std::int64_t kCaughtUpLagMs = 2'000;
 // The agent's growing pauses spread so many restarts over 6 s.
 constexpr std::uint32_t kReprocessingRestartsMax = 6;
-
-// Whether all input that was known `before` has been read.
-bool hasReadAllOf(const ClusterSnapshot& before, const ClusterSnapshot& now)
-{
-    const SourceSight& sight = now.source.sight;
-    if (!sight.waitingFor.empty() || sight.partCount != before.source.sight.partCount) return false;
-    const auto lags = [](const PartitionSnapshot& row) { return row.lagMs > kCaughtUpLagMs; };
-    if (std::ranges::any_of(now.partitions, lags)) return false;
-    const std::vector<SourcePart>& earlier = before.source.sight.parts;
-    // A file may end with an unfinished line.
-    const bool rests = sight.unit == "bytes" && now.source.bytesIn == before.source.bytesIn;
-    return rests || std::ranges::all_of(sight.parts, [&earlier](const SourcePart& part) {
-               const auto known = std::ranges::find(earlier, part.name, &SourcePart::name);
-               return part.position >= (known == earlier.end() ? part.end : known->end);
-           });
-}
 
 std::string catchUpProgress(const SourceSnapshot& source)
 {
@@ -115,10 +99,11 @@ Result<ClusterSnapshot> ReprocessingJob::catchUp(std::optional<Nanos> patience)
 {
     const auto began = std::chrono::steady_clock::now();
     auto saidAt = began;
-    std::optional<ClusterSnapshot> before;
+    CatchUpWatch watch;
     for (;; std::this_thread::sleep_for(kLookAtCatchUpEvery)) {
         FS_TRY(std::optional<ClusterSnapshot> now, look());
-        if (now && before && hasReadAllOf(*before, *now)) return std::move(*now);
+        if (!now) watch = {};
+        if (now && watch.hasCaughtUp(*now)) return std::move(*now);
         const auto time = std::chrono::steady_clock::now();
         std::string progress = now ? catchUpProgress(now->source) : "the new job is starting";
         if (!problem_.empty()) progress = "the new job is retrying: " + problem_;
@@ -128,7 +113,6 @@ Result<ClusterSnapshot> ReprocessingJob::catchUp(std::optional<Nanos> patience)
             saidAt = time;
             preparation_->next.cluster.say(progress);
         }
-        before = std::move(now);
     }
 }
 

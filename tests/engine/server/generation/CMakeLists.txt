@@ -1,0 +1,1 @@
+fs_add_test(tst_catch_up_watch SOURCES tst_catch_up_watch.cpp DEPENDS fs_server_generation)
