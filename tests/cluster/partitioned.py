@@ -66,14 +66,15 @@ class FileOrders(Orders):
         self.test.append(f"orders-{place}.jsonl", *lines)
 
 
-def worker_pids(machine):
+def worker_pids(machine, job_flags=()):
     """By partition."""
     pids = {}
+    flags = ["--data", str(machine.data), *job_flags, "--worker"]
     for path in pathlib.Path("/proc").glob("[0-9]*/cmdline"):
         with contextlib.suppress(OSError):
             words = path.read_text("latin-1").split("\0")
-            if words[2:5] == ["--data", str(machine.data), "--worker"]:
-                pids[int(words[5])] = int(path.parent.name)
+            if words[2:2 + len(flags)] == flags:
+                pids[int(words[2 + len(flags)])] = int(path.parent.name)
     return pids
 
 
