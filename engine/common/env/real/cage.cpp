@@ -108,9 +108,9 @@ bool allowOnlyComputing()
         SCMP_SYS(rt_sigprocmask), SCMP_SYS(exit),
         SCMP_SYS(exit_group),
 #ifdef __SANITIZE_ADDRESS__
-        // UBSan tests whether a vtable is readable by writing it to a pipe.
+        // UBSan tests whether a vtable is readable by writing it to a non-blocking pipe.
         SCMP_SYS(pipe),           SCMP_SYS(pipe2),
-        SCMP_SYS(close),
+        SCMP_SYS(fcntl),          SCMP_SYS(close),
 #endif
     };
     const std::unique_ptr<void, void (*)(void*)> filter(::seccomp_init(SCMP_ACT_ERRNO(EPERM)),
