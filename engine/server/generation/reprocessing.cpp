@@ -1,5 +1,4 @@
 #include "engine/cluster/jobs/job_catalog.h"
-#include "engine/common/base/error_reason.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/sink/partition_sink.h"
@@ -9,6 +8,7 @@
 #include "engine/job/directory/unused_directory.h"
 #include "engine/job/migration/migration.h"
 #include "engine/server/generation/reprocessing_job.h"
+#include "engine/server/generation/retention_check.h"
 #include "engine/server/generation/sink_history.h"
 #include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/checkpoint_upload.h"
@@ -21,41 +21,6 @@
 
 namespace foreshard {
 namespace {
-
-// Some tables can be filled from the state, but other sinks need every record in the partition
-// logs.
-Status checkOutputsAreRetained(const NextGeneration& next, const ReprocessingJob& built,
-                               const StreamSchema& schema, const std::vector<SinkUri>& sinks)
-{
-    const auto needOf = [&schema](const SinkUri& one) { return historyForSink(schema, one); };
-    const auto sink = std::ranges::max_element(sinks, {}, needOf);
-    const SinkHistory need = sink == sinks.end() ? SinkHistory::kNotNeeded : needOf(*sink);
-    if (need == SinkHistory::kNotNeeded || (need == SinkHistory::kOptional && next.acceptsPartial))
-        return {};
-    const std::string copy = DataDirectory(built.folder().path).at("history");
-    for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
-        PosixDisk disk;
-        if (need == SinkHistory::kRequired) {
-            const auto isLocal = hasAllOutputs(disk, partitionFolder(built.folder().path, i));
-            if (isLocal.ok() && *isLocal && std::ranges::all_of(sinks, holdsResults)) continue;
-        }
-        FS_TRY_STATUS(disk.createDirectories(copy));
-        FS_TRY_STATUS(restorePartition(built.folder(), built.roster(), next.words, {i, copy},
-                                       Reading::kRecords));
-        FS_TRY(const bool isWhole, hasAllOutputs(disk, copy));
-        FS_TRY_STATUS(removeTree(copy));
-        if (!isWhole && need == SinkHistory::kRequired)
-            return lacksInsertHistory(*sink).withAdvice("raise retain-bytes");
-        if (!isWhole)
-            return Error{Errc::kGap,
-                         "sink " + sink->uri
-                             + " would receive only new outputs: the partition logs do not retain "
-                               "all input",
-                         ErrorReason::kNeedsPartial}
-                .withAdvice("raise retain-bytes, or confirm that with --accept-partial");
-    }
-    return {};
-}
 
 // As sinkClusterOf(): the earlier version that has left the table behind, or else the running one.
 Result<std::uint64_t> writerOfTable(const NextGeneration& next, const SinkSettings& settings,
@@ -157,7 +122,8 @@ Status buildFromSources(const GenerationWork& preparation)
     FS_TRY(const ClusterSnapshot caughtUp, built.catchUp(std::nullopt));
     FS_TRY_STATUS(checkFilesHaveNotShrunk(next, job.edge.schema));
     FS_TRY_STATUS(next.checkRejects(caughtUp.source));
-    FS_TRY_STATUS(checkOutputsAreRetained(next, built, job.edge.schema, sinks));
+    RetentionCheck retention(next, built, job.edge.schema, sinks);
+    FS_TRY_STATUS(retention.run());
     next.cluster.say("the new job has caught up: stopping the old job's sources");
     // The new job shares nothing with the old one, whose workers the switch fences.
     std::future<void> checkpoints;  // its destructor waits
@@ -169,6 +135,7 @@ Status buildFromSources(const GenerationWork& preparation)
     }
     FS_TRY_STATUS(built.catchUp(next.cluster.patience));
     FS_TRY_STATUS(built.stop());
+    FS_TRY_STATUS(retention.run());  // the last rows may have displaced the first
     FS_TRY_STATUS(rewriteTables(preparation, built, sinks));
     return sinks.empty() ? Status{} : recordJobWithoutSinks(next, job.edge.schema);
 }

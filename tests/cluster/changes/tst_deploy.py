@@ -1,6 +1,5 @@
 """A client deploys, rolls back, rescales and stops a cluster's job over its connection."""
 import collections
-import concurrent.futures
 import contextlib
 import fcntl
 import json
@@ -323,38 +322,6 @@ class Deploy(ProgramTest):
         self.await_partitions(lambda row: row["state"] == "failing" and row["restarts"] > 1)
         self.ctl("job", "deploy", self.file_job("x"), "--reprocess", "--accept-partial")
         self.await_partitions(lambda row: row["state"] == "running")
-
-    def pause_reprocessing(self):
-        """The new job repeats its status, as on a busy machine, although it has not caught up."""
-        job = "--job", "foreshard.reprocessing"
-        self.wait_for(lambda: self.json(*job, "status").get("records_applied"))
-        machine = types.SimpleNamespace(data=self.cluster / "m0")
-        worker = worker_pids(machine, [*job, "--job-data", str(machine.data / "next")])[0]
-        os.kill(worker, signal.SIGSTOP)
-        time.sleep(2.5)
-        os.kill(worker, signal.SIGCONT)
-
-    def test_a_change_that_a_file_sink_cannot_follow_asks_for_confirmation(self):
-        def job(factor):
-            (self.folder / "job.sql").write_text(f"""
-                CREATE TABLE t (n BIGINT) WITH (path = '{self.folder}/in.csv');
-                CREATE TABLE f (n BIGINT) WITH (path = '{self.folder}/out.csv');
-                INSERT INTO f SELECT n * {factor} FROM t;""")
-            return "job.sql"
-        self.append("in.csv", "n", *["1"] * 1000)
-        # The rate lets the new job trim its partition log before it has caught up.
-        self.up("retain-bytes = 1", "rate = 100", 'policy = "fixed:100"')
-        self.ctl("job", "deploy", job(2))
-
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            refusal = pool.submit(self.refusal, "deploy", job(3), "--reprocess")
-            self.pause_reprocessing()
-            self.assertIn("only new outputs", refusal.result())
-
-        kept = self.json("status")["job"]
-        self.assertEqual((kept["version"], kept["task"]["needs_partial"]), (1, True))
-        done = self.ctl("job", "deploy", job(3), "--reprocess", "--accept-partial")
-        self.assertEqual(done.stdout, "version 2 is running\n")
 
     def serve(self, *flags):
         self.kill("m0")

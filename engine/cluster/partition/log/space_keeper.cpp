@@ -1,6 +1,6 @@
 #include "engine/cluster/partition/log/space_keeper.h"
 
-#include "engine/cluster/partition/log/log_summary.h"
+#include "engine/cluster/partition/log/log_history.h"
 
 #include <algorithm>
 
@@ -14,18 +14,7 @@ constexpr std::uint64_t kSenderShareMin = 256U << 10U;
 Result<std::uint64_t> firstNeeded(BrokerLog& log, LogExtent extent)
 {
     namespace pl = partition_log;
-    FS_TRY(const pl::Cursor anchor, pl::FencedLog::findAnchor(log, extent));
-    pl::FencedLog reader(anchor);
-    pl::Summary summary;
-    const auto take = [&](BytesView bytes) -> Status {
-        if (bytes.empty()) {
-            summary.claimed(reader.cursor().owner);
-            return {};
-        }
-        FS_TRY(const pl::Entry entry, pl::decodeLogEntry(bytes));
-        return summary.apply(entry, bytes.size());
-    };
-    FS_TRY_STATUS(reader.readUntil(log, extent.end, take));
+    FS_TRY(pl::Summary summary, pl::readSummary(log, extent));
     FS_TRY(const ControlState state, pl::controlStateOf(summary.control));
     summary.expire(pl::Floors(state).kept, 1, Nanos{0});
     return summary.marks.front().cursor.position;
