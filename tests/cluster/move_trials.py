@@ -196,7 +196,7 @@ class MoveUpgrade(MovingTest):
             self.until(lambda status: all(0 <= (one["last_heard_ms"] or 0) < 500
                                           for one in status["machines"]))
             self.progresses()
-        self.running(lambda status: status["data_format"] == 5)
+        self.running(lambda status: status["data_format"] == 6)
         self.move(0)
         self.assert_all_counted()
         tell(f"{len(self.orders.lines)} records exact")

@@ -379,7 +379,7 @@ class Upgrade(ClusterTest):
         joined = late.call("cluster", "join", "--token", "-", *late.identity(), input=self.token,
                            check=False)
         self.assertEqual(joined.returncode, 2, joined.stderr)
-        self.assertIn("the cluster writes format 5: upgrade foreshard", joined.stderr)
+        self.assertIn("the cluster writes format 6: upgrade foreshard", joined.stderr)
 
     def start_with_the_old_program(self):
         self.program = pathlib.Path(asked("OLD", "")).resolve()
@@ -403,7 +403,7 @@ class Upgrade(ClusterTest):
         self.restart(first, PROGRAM)
         tell(f"the leader is upgraded, and the job runs again after {time.monotonic() - began:.1f} s")
         self.wait_for(lambda: all(self.format_seen_by(one) == 5 for one in self.machines))
-        tell("the cluster writes format 5; its leader is killed")
+        tell("the cluster writes format 6; its leader is killed")
         leader = self.leader()
         leader.end()
         self.goes_on()

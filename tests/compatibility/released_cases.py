@@ -19,7 +19,7 @@ from typing import Any, Optional
 from program import PROGRAM, rows_of
 
 RELEASED = pathlib.Path(__file__).resolve().with_name("released")
-STAMP = "foreshard data format 5\n"
+STAMP = "foreshard data format 6\n"
 
 
 @functools.cache

@@ -31,7 +31,7 @@ class ReleasedClusters(unittest.TestCase):
             cluster.start_broker()
         for machine in MACHINES:
             cluster.serve(machine)
-        cluster.wait_for("the new format", lambda: cluster.status().get("data_format") == 5)
+        cluster.wait_for("the new format", lambda: cluster.status().get("data_format") == 6)
         cluster.wait_for("the view", lambda: cluster.view_rows() == expected["sizes"])
         cluster.wait_for("the sink", lambda: len(cluster.sink_rows()) >= len(expected["minutes"]))
         cluster.wait_for("verify to pass",

@@ -119,25 +119,25 @@ class ReleasedDirectories(ReleasedTest):
     def test_every_command_refuses_a_newer_format_by_name(self):
         self.unpack("accdd02/killed-with-sink")
         self.call("rebuild", "--proof", "proof.json")
-        (self.data / "FORMAT").write_text("foreshard data format 6\n")
+        (self.data / "FORMAT").write_text("foreshard data format 7\n")
         before = self.files()
         for command in (*READERS, *OTHERS, ["verify", "--proof", "proof.json"],
                         ["run", *self.arguments, "--until-end"]):
             with self.subTest(command[0]):
-                self.assertIn("it has data format 6, and this program reads formats up to 5",
+                self.assertIn("it has data format 7, and this program reads formats up to 6",
                               self.call(*command, code=2).stderr)
         self.assertEqual(self.files(), before)
 
     @unittest.skipUnless(PROGRAM.with_name("foreshard-console").exists(), "no console was built")
     def test_console_refuses_a_newer_format_by_name(self):
         self.unpack("accdd02/finished")
-        (self.data / "FORMAT").write_text("foreshard data format 6\n")
+        (self.data / "FORMAT").write_text("foreshard data format 7\n")
         done = subprocess.run(
             [PROGRAM.with_name("foreshard-console"), "--open", self.data], capture_output=True,
             text=True, timeout=60,
             env={**os.environ, "QT_QPA_PLATFORM": "offscreen", "XDG_CONFIG_HOME": self.folder})
         self.assertNotEqual(done.returncode, 0)
-        self.assertIn("it has data format 6", done.stderr)
+        self.assertIn("it has data format 7", done.stderr)
 
     def test_damaged_stamp_is_named(self):
         self.unpack("accdd02/finished")

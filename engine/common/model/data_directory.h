@@ -10,7 +10,7 @@
 namespace foreshard {
 
 // The newest format of stored data, which this program writes.
-inline constexpr std::uint32_t kDataFormat = 5;
+inline constexpr std::uint32_t kDataFormat = 6;
 inline constexpr std::size_t kSinksMax = 64;  // of one data directory
 
 class DataDirectory {

@@ -132,7 +132,7 @@ private Q_SLOTS:
         QCOMPARE(rig.refused.size(), 2U);
         QCOMPARE(rig.refused.back(),
                  std::string("voter cannot take part in the cluster: its program reads data "
-                             "formats up to 2, and the cluster writes format 5: upgrade foreshard "
+                             "formats up to 2, and the cluster writes format 6: upgrade foreshard "
                              "on that machine"));
         rig.comes("voter", helloOf(kDataFormat));
         rig.comes("voter", vote);
