@@ -1,6 +1,6 @@
 cmake_minimum_required(VERSION 4.4)
 # C is needed by Cap'n Proto's package file, which probes with a C function.
-project(foreshard VERSION 0.5.0 LANGUAGES C CXX
+project(foreshard VERSION 0.6.0 LANGUAGES C CXX
     DESCRIPTION "Dynamic data sharding with predictive checkpointing")
 
 option(FORESHARD_WITH_TORCH "Build the LibTorch predictor module" ON)

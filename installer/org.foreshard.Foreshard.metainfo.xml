@@ -28,7 +28,8 @@
   </categories>
   <content_rating type="oars-1.1"/>
   <releases>
-    <release version="0.5.0" date="2027-01-01" type="development"/>
+    <release version="0.6.0" date="2027-01-10" type="development"/>
+    <release version="0.5.0" date="2027-01-09"/>
     <release version="0.4.0" date="2026-12-29"/>
   </releases>
 </component>
