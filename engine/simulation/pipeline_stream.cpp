@@ -313,7 +313,8 @@ DrawnPlans planDrawn(const std::string& text)
 {
     const bool hasSizes = text.find(kStarMark) != std::string::npos;
     // Without event times, a small table's file is read before any fact.
-    sql::CompileOptions options{.keepsEventTime = hasSizes && textHash(text) % 4 != 0};
+    sql::CompileOptions options{.keepsEventTime = hasSizes && textHash(text) % 4 != 0,
+                                .inherited = {.dialect = sql::SqlDialect::kDefault}};
     DrawnPlans plans{sql::compileSql(text, options).value(), {}};
     options.measureTable = [](const sql::SourceTable& table) -> std::uint64_t {
         return table.name.ends_with('b') ? 1U << 20U : 1U << 27U;

@@ -18,9 +18,11 @@
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/server/generation/generation_note.h"
 #include "engine/server/generation/left_slots.h"
+#include "engine/server/host/pipeline_options.h"
 #include "engine/server/machine/cluster_client.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/settings_change.h"
+#include "engine/server/sql/sql_job.h"
 
 namespace foreshard {
 namespace {
@@ -101,10 +103,11 @@ Status checkChangedDatabases(const RunWords& before, const RunWords& now)
     return {};
 }
 
-Result<SinkSettings> jobOfSettings(const Result<Bytes>& settings, const Roster& roster)
+Result<SinkSettings> jobOfSettings(const InitFlags& flags, const Result<Bytes>& settings,
+                                   const Roster& roster)
 {
     if (!settings.ok()) return settings.error();
-    FS_TRY(RunWords words, runWordsOf(*settings));
+    FS_TRY(RunWords words, jobWordsOf(flags, *settings));
     if (const Result<RunWords> running = runWordsOf(roster.settings);
         running.ok() && words.storedPlan.empty())
         words.editedPlan = running->storedPlan;
@@ -170,7 +173,7 @@ Status examineFirstJob(const InitFlags& flags, NextGeneration& next, ChangePlan&
     FS_TRY_STATUS(readJobSettings(flags));
     FS_TRY_STATUS(planGeneration(flags, false, next));
     FS_TRY(plan.notes, checkFirstJob(next));
-    FS_TRY(const SinkSettings job, jobOfSettings(next.roster.settings, next.roster));
+    FS_TRY(const SinkSettings job, jobOfSettings(flags, next.roster.settings, next.roster));
     return tryFirstRows(job.schema);
 }
 
@@ -195,15 +198,23 @@ Status examineSavepoint(const EndedGeneration& ended, NextGeneration& next, Chan
 
 }  // namespace
 
+ClusterChange::ClusterChange(Options options) : options_(std::move(options))
+{
+    if (const Result<RunWords> running = runWordsOf(roster_.settings);
+        running.ok() && flags_.previousPlan.empty())
+        options_.flags.previousPlan = running->storedPlan;
+}
+
 ChangeFacts ClusterChange::gatherFacts() const
 {
     ChangeFacts facts{.hasJob = !roster_.awaitsJob,
                       .partitions = partitionCountOf(roster_),
                       .isFailing = options_.task && options_.task->replacesFailingJob,
                       .hasSavepoint = options_.savepoint.has_value()};
-    const Result<SinkSettings> stored = jobOfSettings(roster_.settings, roster_);
+    const Result<SinkSettings> stored = jobOfSettings(flags_, roster_.settings, roster_);
     const Result<SinkSettings> wanted =
-        flags_.hasSettings() ? jobOfSettings(nextSettings(flags_, roster_, true), roster_) : stored;
+        flags_.hasSettings() ? jobOfSettings(flags_, nextSettings(flags_, roster_, true), roster_)
+                             : stored;
     if (!wanted.ok()) return facts;
     facts.wanted = wanted->schema;
     facts.sinks = wanted->sinks;
@@ -267,6 +278,9 @@ Status ClusterChange::examine(ChangePlan& plan)
     if (plan.method != JobMethod::kStart)
         FS_TRY_STATUS(checkChangedDatabases(next.cluster.words, next.words));
     if (plan.edit || plan.discards) noteLeftSlots(next, plan);
+    if (const auto wanted = sql::decodePlan(next.words.storedPlan);
+        wanted.ok() && (plan.edit || plan.discards))
+        std::ranges::move(notesOnInheritance(*wanted), std::back_inserter(plan.notes));
     if (!rulesOf(roster_).dividesJob)
         plan.notes.emplace_back(
             "the job becomes partitioned: every node receives its settings, and files and NATS "
@@ -296,7 +310,7 @@ Status ClusterChange::examineSettings(ChangePlan& plan)
     Membership next = options_.here;
     FS_TRY(next.roster.settings, readJobSettings(flags_));
     if (before.currentRules) next.roster.settings += kCurrentRulesLine;
-    FS_TRY(const RunWords now, runWordsOf(next.roster.settings).during(flags_.configFile()));
+    FS_TRY(const RunWords now, jobWordsOf(flags_, next.roster.settings));
     FS_TRY_STATUS(checkControlSettings(before, now));
     FS_TRY_STATUS(checkChangedDatabases(before, now));
     FS_TRY(const EngineHostOptions job, checkSettings(flags_, next.roster));

@@ -20,7 +20,7 @@ public:
         std::function<Status(const NextGeneration&, ChangePlan&)> examineHistory = {};
     };
 
-    explicit ClusterChange(Options options) : options_(std::move(options)) {}
+    explicit ClusterChange(Options options);
 
     // Changes nothing.
     Result<ChangePlan> plan(const ChangeRequest& request);

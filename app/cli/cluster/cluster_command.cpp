@@ -33,6 +33,7 @@
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/sink/sink_identity.h"
 #include "engine/connectors/source/source.h"
+#include "engine/job/archive/proof_range.h"
 #include "engine/query/pipeline/table/describe_job.h"
 
 #include <filesystem>
@@ -167,7 +168,7 @@ void sayNextStep(const MachineFolder& folder, const Machine& self, const std::st
 Status choosePartitionBroker(InitFlags& flags)
 {
     Roster& roster = flags.roster;
-    FS_TRY(const RunWords words, runWordsOf(roster.settings).during(flags.configFile()));
+    FS_TRY(const RunWords words, jobWordsOf(flags, roster.settings));
     FS_TRY_STATUS(partitionedJobOptions(words, roster));
     if (roster.replica.empty()) {
         FS_TRY(roster.replica, replicaOfSource(words));
@@ -199,7 +200,7 @@ Status checkClusterWithoutJob(const InitFlags& flags)
 
 Result<EngineHostOptions> optionsOfSettings(const InitFlags& flags, const Roster& roster)
 {
-    FS_TRY(RunWords words, runWordsOf(roster.settings).during(flags.configFile()));
+    FS_TRY(RunWords words, jobWordsOf(flags, roster.settings));
     if (!rulesOf(roster).dividesJob) {
         words.data = flags.folder.path;
         words.security.keys = flags.folder.keys().path;
@@ -424,6 +425,25 @@ Result<Bytes> readJobSettings(const InitFlags& flags)
     return withSqlText(settings + sql + (flags.roster.awaitsJob ? kNoJobLine : ""));
 }
 
+Result<RunWords> jobWordsOf(const InitFlags& flags, const Bytes& settings)
+{
+    FS_TRY(RunWords words, runWordsOf(settings).during(flags.configFile()));
+    words.previousPlan = flags.previousPlan;
+    return words;
+}
+
+Status openSavedJob(InitFlags& flags)
+{
+    if (flags.saved) return {};
+    FS_TRY(flags.saved, openJobToContinue(flags));
+    if (!flags.saved) return {};
+    FS_TRY(const StreamSchema stored,
+           schemaOf(*flags.saved->disks.front(), flags.saved->folders.front()));
+    FS_TRY(const JobDescription job, describeJob(stored));
+    flags.previousPlan = job.storedPlan;
+    return {};
+}
+
 Result<EngineHostOptions> planCluster(InitFlags& flags)
 {
     Roster& blank = flags.roster;
@@ -432,7 +452,7 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     blank.localAck = flags.ack == "local";
     blank.sinkSecret = newSinkSecret();
     if (blank.awaitsJob) FS_TRY_STATUS(checkClusterWithoutJob(flags));
-    FS_TRY(flags.saved, openJobToContinue(flags));
+    FS_TRY_STATUS(openSavedJob(flags));
     if (flags.saved) blank.runStream = flags.saved->sinkStream;
     if (flags.saved && blank.partitions == 0)
         blank.partitions = flags.saved->partitions;

@@ -28,7 +28,8 @@ struct InitFlags {
     std::string sql;
     Bytes settings;                   // if set, replaces --sql and --config
     std::string from;                 // a backup, a run or a machine
-    std::shared_ptr<SavedJob> saved;  // set by planCluster() if the cluster continues a job
+    std::shared_ptr<SavedJob> saved;  // set by openSavedJob() if the cluster continues a job
+    std::string previousPlan;         // see RunWords
     bool ignoreRefusals = false;
     bool acceptsRepeats = false;
     bool resinks = false;
@@ -53,6 +54,10 @@ struct FoundedCluster {
 
 // The job of --config and --sql, for Roster::settings.
 Result<Bytes> readJobSettings(const InitFlags& flags);
+// Of settings that readJobSettings() has returned.
+Result<RunWords> jobWordsOf(const InitFlags& flags, const Bytes& settings);
+// Sets InitFlags::saved and previousPlan, if the cluster continues a job.
+Status openSavedJob(InitFlags& flags);
 // Checks the job in `flags.roster.settings`, and completes that roster. Creates nothing.
 Result<EngineHostOptions> planCluster(InitFlags& flags);
 // Tries the servers, and creates the first machine. REQUIRES: planCluster() returned `engine`.

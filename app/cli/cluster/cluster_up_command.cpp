@@ -47,7 +47,7 @@ LocalControls localControlsOf(const UpFlags& flags)
 Status useBrokerOfSource(InitFlags& job, const LocalFolder& folder)
 {
     Roster& roster = job.roster;
-    FS_TRY(const RunWords words, runWordsOf(roster.settings).during(job.configFile()));
+    FS_TRY(const RunWords words, jobWordsOf(job, roster.settings));
     if (!roster.awaitsJob) FS_TRY_STATUS(partitionedJobOptions(words, roster));
     FS_TRY(const std::vector<std::string> sources, sourceUrisOf(words));
     if (roster.replica.empty() && std::ranges::any_of(sources, isBrokerUri)) {
@@ -71,6 +71,7 @@ Result<NewLocalCluster> planLocalCluster(const UpFlags& flags, const LocalFolder
     FS_TRY_STATUS(
         checkEndpoint("--data: its socket", folder.machine(fresh.machines - 1).localEndpoint()));
     if (job.roster.partitions == 0) job.roster.partitions = fresh.machines;
+    if (!job.from.empty()) FS_TRY_STATUS(openSavedJob(job));
     FS_TRY_STATUS(useBrokerOfSource(job, folder));
     if (job.roster.replica.empty()) {
         FS_TRY_STATUS(findNatsServer(flags.natsServer));

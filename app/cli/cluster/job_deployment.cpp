@@ -124,6 +124,10 @@ Result<ClusterChange::Options> changeOptionsOf(const JobDeployment& job)
                                   ? command.partitions
                                   : partitionCountOf(job.here.roster);
     FS_TRY(flags.settings, wantedSettings(job));
+    if (command.action == JobAction::kRollBack) {
+        FS_TRY(const RunWords target, runWordsOf(request.target.settings));
+        flags.previousPlan = target.storedPlan;
+    }
     const bool skipsSavepoint = static_cast<JobMethod>(command.method) == JobMethod::kReprocess;
     if (hasSavepoint(request.target) && !skipsSavepoint)
         options.savepoint = {rosterOfVersion(job.here.roster, request.target), request.target.cut};

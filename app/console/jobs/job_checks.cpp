@@ -80,6 +80,7 @@ Status testSinkConnection(const ui::JobDraft& draft, const std::string& sink)
         RunWords words;
         words.sql = draft.query;
         words.sqlFile = draft.sqlFile;
+        words.data = draft.data;
         FS_TRY(settings.schema, streamSchema(words));
         FS_TRY_STATUS(chooseOutput(settings.schema, uri));
     }

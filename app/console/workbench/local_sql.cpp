@@ -143,7 +143,7 @@ private:
             if (unknown.empty()) return {};
             return Error{Errc::kUnavailable, "its server is not in the catalog: add the server"};
         };
-        FS_TRY(SqlJob job, compileSqlJob(text, "SQL", {}, false, nullptr, permit));
+        FS_TRY(SqlJob job, compileSqlJob(text, {.permit = permit}));
         if (std::ranges::any_of(job.sources, isStandardInput))
             return Error{Errc::kInvalid,
                          "a job cannot read standard input: choose a file or a named pipe"};

@@ -25,7 +25,7 @@ void chooseStreamDelay(std::vector<std::int64_t> lagsMs, ui::TimeSurvey& survey)
 
 Result<ui::TimeSurvey> surveyTimes(const std::string& text, const SurveyLimits& limits)
 {
-    FS_TRY(const SqlJob job, compileSqlJob(text, "SQL", {}, true));
+    FS_TRY(const SqlJob job, compileSqlJob(text, {.keepsEventTime = true}));
     const sql::SourceTable& table = job.plan.sources.front();
     if (!table.timeColumn) return ui::TimeSurvey{};
     std::optional<std::size_t> partition;

@@ -63,9 +63,10 @@ Result<sql::Plan> planOfCondition(const sql::Output& view, const std::string& co
         columns += (columns.empty() ? "" : ", ") + quotedIdentifier(field.name) + ' ';
         columns += field.type.kind == sql::TypeKind::kNull ? "TEXT" : sql::typeText(field.type);
     }
-    Result<sql::Plan> plan = sql::compileSql("CREATE TABLE view_rows (" + columns
-                                             + ") WITH (connector = 'stdin', format = 'csv');"
-                                             + "SELECT 1 FROM view_rows WHERE\n" + condition);
+    Result<sql::Plan> plan =
+        sql::compileSql("SET dialect = 'flink'; CREATE TABLE view_rows (" + columns
+                        + ") WITH (connector = 'stdin', format = 'csv');"
+                        + "SELECT 1 FROM view_rows WHERE\n" + condition);
     if (!plan.ok()) {
         // The position refers to the statement above, which the user has not seen.
         return plan.error().withoutPosition().withCode(Errc::kInvalid);

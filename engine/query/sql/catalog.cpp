@@ -7,12 +7,6 @@
 
 namespace foreshard::sql::planner {
 
-void Catalog::warn(TextPosition at, const std::string& problem, const std::string& advice) const
-{
-    if (options.warn)
-        options.warn(options.origin + ":" + invalidAt(at, problem).withAdvice(advice).message);
-}
-
 Result<CatalogEntry*> Catalog::find(const std::string& name, TextPosition at)
 {
     for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry)

@@ -35,8 +35,6 @@ struct Catalog {
     bool isPostgres() const { return dialect == SqlDialect::kPostgres; }
     // A client's query runs once, and fails if a value cannot be computed.
     bool isOfClient() const { return recursions != nullptr; }
-    // See CompileOptions::warn.
-    void warn(TextPosition at, const std::string& problem, const std::string& advice) const;
     Result<CatalogEntry*> find(const std::string& name, TextPosition at);
     // The zone that all declared tables with the option time_zone have; otherwise empty.
     std::string zoneOfTables() const;

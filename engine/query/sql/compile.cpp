@@ -18,7 +18,7 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
     std::vector<Tokens> statements;
     FS_TRY_STATUS(splitStatements(text, statements));
     FS_TRY_STATUS(unwrapStatementSets(statements));
-    Catalog catalog{options};
+    Catalog catalog{.options = options, .dialect = options.inherited.dialect};
     TextPosition end{1, 1};
     for (Tokens& tokens : statements) {
         end = tokens.back().at;
@@ -54,6 +54,15 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
     return plan;
 }
 
+bool needsFlinkDialect(const std::string& text, CompileOptions options, const Error& error)
+{
+    if (error.code == Errc::kUnavailable || options.inherited.dialect != SqlDialect::kPostgres)
+        return false;
+    options.inherited.dialect = SqlDialect::kDefault;
+    options.noteOrderedEnum = {};
+    return planStatements(text, options).ok();
+}
+
 // Tables, views, columns and aliases.
 void addDeclaredNames(const Tokens& tokens, std::vector<std::string>& names)
 {
@@ -73,11 +82,17 @@ void addDeclaredNames(const Tokens& tokens, std::vector<std::string>& names)
 }  // namespace
 }  // namespace planner
 
+InheritedSettings inheritedFrom(const Plan& stored) { return {.dialect = stored.dialect}; }
+
 Result<Plan> compileSql(const std::string& text, const CompileOptions& options)
 {
     Result<Plan> plan = planner::planStatements(text, options);
     if (plan.ok()) return plan;
-    return plan.error().withPrefix(options.origin + ":");
+    const Error error = plan.error().withPrefix(options.origin + ":");
+    if (!planner::needsFlinkDialect(text, options, error)) return error;
+    return error.withSuffix(
+        "; if this SQL was written for Flink, begin it with "
+        "SET dialect = 'flink'");
 }
 
 std::vector<std::string> completionWords(const std::string& text)

@@ -13,6 +13,13 @@ enum class TableUse : std::uint8_t {
     kSink
 };
 
+// What applies unless a SET statement says otherwise. The initial values are those of a new job.
+struct InheritedSettings {
+    SqlDialect dialect = SqlDialect::kPostgres;
+};
+// For a job that resumes or replaces `stored`, so that its statements keep their meaning.
+InheritedSettings inheritedFrom(const Plan& stored);
+
 struct CompileOptions {
     std::string origin = "SQL";  // the file, for messages
     // Checks a table's options, so that the error gets the table's position. May be empty.
@@ -23,18 +30,16 @@ struct CompileOptions {
     // Replaces inferColumns for a table in a database's log. Returns its columns and primary key as
     // the list of a CREATE TABLE. May be empty.
     std::function<Result<std::string>(const std::string& name, const Options&)> describeTable = {};
-    // Gets "ORIGIN:LINE:COLUMN: problem: advice" for SQL that runs, but may not mean what its
-    // author expects. May be empty.
-    std::function<void(const std::string&)> warn = {};
     // The text may call `$sum` and `$avg`, because it was generated from flags.
     bool allowsFlagSums = false;
     // Gets each enum on whose order the plan depends. May be empty.
     std::function<void(DataType)> noteOrderedEnum = {};
-    // In the default dialect, the intervals of changelogs have no months, as in release 0.4.0.
+    // In the dialect flink, the intervals of changelogs have no months, as in release 0.4.0.
     bool hasFixedIntervals = false;
     // The size of a table in bytes, or 0 if it is unknown. May be empty.
     std::function<std::uint64_t(const SourceTable&)> measureTable = {};
     bool keepsWrittenPlan = false;  // as with SET plan = 'written'
+    InheritedSettings inherited = {};
 };
 
 // kInvalid or kUnsupported with a position, as "ORIGIN:LINE:COLUMN: problem: suggestion".

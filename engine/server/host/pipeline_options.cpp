@@ -61,34 +61,37 @@ Status checkFlagsBesideSql(const RunWords& words)
 Result<sql::Plan> planToResume(const RunWords& words)
 {
     if (!words.storedPlan.empty()) return sql::decodePlan(words.storedPlan);
+    if (words.data.empty()) return Error{Errc::kNotFound, "the job is new"};
     FS_TRY(const Bytes bytes, PosixDisk().readWhole(DataDirectory(words.data).schema()));
     FS_TRY(const StreamSchema schema, decodeSchema(bytes));
     FS_TRY(const JobDescription job, describeJob(schema));
     return sql::decodePlan(job.storedPlan);
 }
 
-// Null for a new job, and for one that is reprocessed.
-std::unique_ptr<sql::Plan> runningPlan(const RunWords& words)
-{
-    if (words.rereadsCatalog || (words.data.empty() && words.storedPlan.empty())) return nullptr;
-    const auto plan = planToResume(words);
-    return plan.ok() ? std::make_unique<sql::Plan>(*plan) : nullptr;
-}
-
 Result<SqlJob> compileStatements(const RunWords& words)
 {
     FS_TRY_STATUS(checkFlagsBesideSql(words));
     FS_TRY(const std::string text, sqlTextOf(words));
-    std::unique_ptr<sql::Plan> running = runningPlan(words);
-    if (!words.editedPlan.empty()) {
-        FS_TRY(sql::Plan edited, sql::decodePlan(words.editedPlan));
-        running = std::make_unique<sql::Plan>(std::move(edited));
-        // A deployment reads the columns of database tables again.
-        for (sql::SourceTable& table : running->sources)
-            table.options.clear();
+    SqlJobOptions options{.origin = words.sqlFile.empty() ? "SQL" : words.sqlFile,
+                          .folder = words.sqlFolder,
+                          .keepsEventTime = words.keepsEventTime};
+    const Result<sql::Plan> resumed = planToResume(words);
+    if (resumed.ok()) options.previous = &*resumed;
+    if (!words.rereadsCatalog) options.stored = options.previous;
+    sql::Plan previous;
+    if (words.storedPlan.empty() && !words.previousPlan.empty()) {
+        FS_TRY(previous, sql::decodePlan(words.previousPlan));
+        options.previous = &previous;
     }
-    return compileSqlJob(text, words.sqlFile.empty() ? "SQL" : words.sqlFile, words.sqlFolder,
-                         words.keepsEventTime, running.get());
+    sql::Plan edited;
+    if (!words.editedPlan.empty()) {
+        FS_TRY(edited, sql::decodePlan(words.editedPlan));
+        // A deployment reads the columns of database tables again.
+        for (sql::SourceTable& table : edited.sources)
+            table.options.clear();
+        options.stored = &edited;
+    }
+    return compileSqlJob(text, options);
 }
 
 Result<SqlJob> compileFlags(RunWords words)

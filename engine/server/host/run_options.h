@@ -73,6 +73,7 @@ struct RunWords {
     std::string envelope;
     std::string storedPlan;  // encoded; replaces the compiled one, so that a cluster's edges agree
     std::string editedPlan;  // encoded; the running one, whose choices the compiler keeps
+    std::string previousPlan;  // encoded; of the job that this one replaces and inherits from
     bool keepsEventTime = false;  // see sql::CompileOptions
     bool rereadsCatalog = false;  // instead of keeping the stored columns of database tables
 

@@ -106,11 +106,11 @@ Result<sql::Plan> compileWithPlainTypes(const std::string& text, sql::CompileOpt
 
 // Some operations exist only for intervals without months.
 Result<sql::Plan> compileWithFixedIntervals(const std::string& text, sql::CompileOptions compile,
-                                            const Error& cause)
+                                            const Error& cause, std::vector<std::string>& warnings)
 {
     compile.hasFixedIntervals = true;
     FS_TRY(sql::Plan plan, sql::compileSql(text, compile));
-    compile.warn(
+    warnings.push_back(
         "the database's intervals are read with months of a fixed length, because the query needs "
         "that: "
         + cause.message);
@@ -207,11 +207,6 @@ Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOpti
         return describeDatabaseTable(name, options, stored);
     };
     std::vector<std::string> warnings;
-    // The compiler binds some expressions twice. Nobody has written the SQL of flags.
-    compile.warn = [&](const std::string& warning) {
-        if (!settings.allowsFlagSums && std::ranges::count(warnings, warning) == 0)
-            warnings.push_back(warning);
-    };
     std::vector<sql::DataType> orderedEnums;
     compile.noteOrderedEnum = [&](sql::DataType type) { orderedEnums.push_back(type); };
     Result<sql::Plan> compiled = sql::compileSql(text, compile);
@@ -220,7 +215,7 @@ Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOpti
         if (std::ranges::any_of(inferred, hasPlainTypes))
             compiled = compileWithPlainTypes(text, compile, folder, inferred);
         if (!compiled.ok() && error.code != Errc::kUnavailable)
-            compiled = compileWithFixedIntervals(text, compile, error);
+            compiled = compileWithFixedIntervals(text, compile, error, warnings);
         if (!compiled.ok()) compiled = error;
     }
     if (stored != nullptr && !(compiled.ok() && sql::isSameQuery(*stored, *compiled)))
@@ -238,11 +233,12 @@ Result<SqlJob> compileWithTables(const std::string& text, const sql::CompileOpti
 
 }  // namespace
 
-Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
-                             const std::string& folder, bool keepsEventTime,
-                             const sql::Plan* stored, const TablePermit& permit)
+Result<SqlJob> compileSqlJob(const std::string& text, const SqlJobOptions& given)
 {
-    sql::CompileOptions options{.origin = origin, .keepsEventTime = keepsEventTime};
+    const sql::Plan* const stored = given.stored;
+    const TablePermit& permit = given.permit;
+    sql::CompileOptions options{.origin = given.origin, .keepsEventTime = given.keepsEventTime};
+    if (given.previous != nullptr) options.inherited = sql::inheritedFrom(*given.previous);
     // An edit keeps a stage only if the new plan has it too.
     options.keepsWrittenPlan =
         stored != nullptr && !sql::isOptimized(*stored)
@@ -253,11 +249,25 @@ Result<SqlJob> compileSqlJob(const std::string& text, const std::string& origin,
                 std::ranges::find(stored->sources, table.name, &sql::SourceTable::name);
             if (known != stored->sources.end()) return known->bytes;
         }
-        const Result<sql::Options> resolved = resolvedOptions(table.options, folder);
+        const Result<sql::Options> resolved = resolvedOptions(table.options, given.folder);
         return resolved.ok() && (!permit || permit(*resolved).ok()) ? bytesOfTable(*resolved) : 0;
     };
     const bool needsStored = stored != nullptr && dependsOnStoredPlan(*stored);
-    return compileWithTables(text, options, folder, needsStored ? stored : nullptr, permit);
+    FS_TRY(SqlJob job,
+           compileWithTables(text, options, given.folder, needsStored ? stored : nullptr, permit));
+    if (given.previous != nullptr && !sql::isSameQuery(*given.previous, job.plan))
+        std::ranges::move(notesOnInheritance(job.plan), std::back_inserter(job.warnings));
+    return job;
+}
+
+std::vector<std::string> notesOnInheritance(const sql::Plan& plan)
+{
+    std::vector<std::string> notes;
+    if (plan.dialect != sql::InheritedSettings().dialect && !sql::hasSetting(plan.text, "dialect"))
+        notes.emplace_back(
+            "the job keeps Flink's dialect, although new jobs have PostgreSQL's: begin its SQL "
+            "with SET dialect = 'flink', or with SET dialect = 'postgresql' to change it");
+    return notes;
 }
 
 Result<SqlJob> compileFlagsAsSql(const std::string& text, bool keepsEventTime)

@@ -20,7 +20,9 @@ std::uint64_t offsetIn(const InputPosition& position, const PartitionId& input)
 
 StreamSchema changingSchema(const Thresholds& thresholds)
 {
-    std::string text = "CREATE TABLE t (n BIGINT, k BIGINT, v BIGINT) WITH (uri = 'csv:t');";
+    std::string text =
+        "SET dialect = 'flink';"
+        "CREATE TABLE t (n BIGINT, k BIGINT, v BIGINT) WITH (uri = 'csv:t');";
     for (std::size_t i = 0; i < thresholds.size(); ++i) {
         text.append("CREATE MATERIALIZED VIEW ").append(kChangingOutputs.at(i));
         text += i == kKeyedOutput ? " AS SELECT k, count(*) AS c, sum(n) AS s" : " AS SELECT n";

@@ -142,9 +142,20 @@ std::string encodedStages(Plan plan)
     return encodePlan(plan);
 }
 
+auto findSetting(const std::vector<std::string_view>& words, std::string_view name)
+{
+    return std::ranges::adjacent_find(words, [name](auto first, auto second) {
+        return lowerCase(first) == "set" && lowerCase(unquotedWord(second)) == name;
+    });
+}
+
 std::vector<std::string_view> comparableWords(std::string_view text)
 {
     std::vector<std::string_view> words = splitOptions(text).words;
+    // Plan::dialect is compared instead, because a job may inherit it.
+    constexpr std::ptrdiff_t kSettingWords = 4;
+    if (const auto set = findSetting(words, "dialect"); words.end() - set >= kSettingWords)
+        words.erase(set, set + kSettingWords);
     for (std::size_t i = 0; i + 1 < words.size(); ++i) {
         if (words[i + 1] != "(") continue;
         if (words[i] == R"("$sum")") words[i] = "sum";
@@ -289,7 +300,8 @@ std::string optionWithPassword(const std::string& text)
 
 bool isSameQuery(const Plan& one, const Plan& other)
 {
-    if (!std::ranges::equal(one.sources, other.sources, readsSameChanges)
+    if (one.dialect != other.dialect
+        || !std::ranges::equal(one.sources, other.sources, readsSameChanges)
         || !std::ranges::equal(one.outputs, other.outputs, {}, goesToSink, goesToSink))
         return false;
     if (!one.text.empty() && comparableWords(one.text) == comparableWords(other.text)) return true;
@@ -349,16 +361,16 @@ bool readsSameChanges(const SourceTable& one, const SourceTable& other)
 bool definesAlike(const Plan& one, const Plan& other, const std::string& output)
 {
     const std::vector<std::string_view> words = definitionOf(one.text, output);
-    return !words.empty() && words == definitionOf(other.text, output);
+    return one.dialect == other.dialect && !words.empty()
+           && words == definitionOf(other.text, output);
 }
 
-bool setsConsistency(const Plan& plan)
+bool hasSetting(const std::string& text, std::string_view name)
 {
-    const std::vector<std::string_view> words = wordsOfSql(plan.text);
-    const auto isSetting = [](std::string_view first, std::string_view second) {
-        return lowerCase(first) == "set" && lowerCase(unquotedWord(second)) == "consistency";
-    };
-    return std::ranges::adjacent_find(words, isSetting) != words.end();
+    const std::vector<std::string_view> words = wordsOfSql(text);
+    return findSetting(words, name) != words.end();
 }
+
+bool setsConsistency(const Plan& plan) { return hasSetting(plan.text, "consistency"); }
 
 }  // namespace foreshard::sql

@@ -6,7 +6,6 @@
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/sql/binding/bind_expression.h"
 #include "engine/query/sql/binding/bind_type.h"
-#include "engine/query/sql/dialect_warnings.h"
 #include "engine/query/sql/functions/composed_functions.h"
 #include "engine/query/sql/functions/foreign_calls.h"
 #include "engine/query/sql/functions/postgres_rules.h"
@@ -76,15 +75,10 @@ Result<Scalar> callInDialect(const Catalog& catalog, const std::string& name, Sc
 Result<Scalar> bindCall(const Catalog& catalog, TextPosition at, const std::string& name,
                         Scalars arguments)
 {
-    const bool mayDiffer = !catalog.isPostgres() && resultDiffersInPostgres(name, arguments);
-    if (!catalog.isPostgres()) warnAboutCall(catalog, at, name, arguments);
     Result<Scalar> call = callOnForeignTypes(name, std::move(arguments),
                                              std::bind_front(callInDialect, std::cref(catalog)));
     if (!call.ok() && call.error().code == Errc::kNotFound) return unknownFunction(at, name);
-    FS_TRY(Scalar value, located(at, std::move(call)));
-    value.type.differsInPostgres =
-        mayDiffer && (value.type.kind == TypeKind::kBigint || isInstant(value.type));
-    return value;
+    return located(at, std::move(call));
 }
 
 Result<Scalar> bindConversion(const Catalog& catalog, Scalar value, const Syntax& typeName)
@@ -104,13 +98,8 @@ Result<Scalar> bindConversion(const Catalog& catalog, Scalar value, const Syntax
                            return cast.ok() ? cast : cast.error().withoutPosition();
                        }));
     }
-    const bool hasDays = type.kind == TypeKind::kInterval && isConstantOf(value, TypeKind::kText)
-                         && intervalDaysOfText(value.text) != kOnlyHours;
-    warnAboutCast(catalog, typeName.at, value, type);
     FS_TRY(value, located(typeName.at, operandInZone(std::move(value), type, catalog.timeZone)));
-    FS_TRY(value, bindCast(std::move(value), typeName));
-    value.type.differsInPostgres = type.differsInPostgres || hasDays;
-    return value;
+    return bindCast(std::move(value), typeName);
 }
 
 Status checkComparedTypes(const Catalog& catalog, const Subquery& subquery)

@@ -394,10 +394,6 @@ Result<Scalar> ExpressionBinder::bindNow(const Syntax& node)
     if (!name.empty() && name.find("TIME") == std::string::npos && !name.ends_with("DATE"))
         return refusedAt(node.at, name.substr(name.find('_') + 1), "write the value");
     const bool isArrival = !usesClock_ && !catalog_.isPostgres() && rows_.node != nullptr;
-    if (isArrival)
-        catalog_.warn(node.at,
-                      "here, now() is each row's time of arrival, and does not follow the clock",
-                      "write proctime() if that is intended, or SET dialect = 'postgresql'");
     FS_TRY(Scalar now, isArrival ? bindArrival(node) : currentTime());
     DataType type = preciseType(name.ends_with("DATE") ? TypeKind::kDate : TypeKind::kTime);
     if (name.empty() || name.find("TIMESTAMP") != std::string::npos) {

@@ -6,7 +6,6 @@
 #include "engine/query/pipeline/scalar/postgres_functions.h"
 #include "engine/query/sql/binding/bind_expression.h"
 #include "engine/query/sql/binding/bind_query.h"
-#include "engine/query/sql/dialect_warnings.h"
 
 namespace foreshard::sql::planner {
 namespace {
@@ -166,7 +165,6 @@ Status bindZone(const std::string& setting, const Syntax& value, Catalog& catalo
     const std::string& zone = value["sval"].text;
     FS_TRY_STATUS(located(value.at, TimeZone::named(zone).during(setting)));
     const bool isPosix = isPosixOffset(zone) && setting != "table.local-time-zone";
-    if (isPosix && !catalog.isPostgres()) warnAboutZone(catalog, value.at, zone);
     catalog.timeZone = isPosix && catalog.isPostgres() ? withOppositeOffset(zone) : zone;
     return {};
 }
@@ -174,8 +172,9 @@ Status bindZone(const std::string& setting, const Syntax& value, Catalog& catalo
 Status bindDialect(const Syntax& value, Catalog& catalog)
 {
     const std::string name = lowerCase(value["sval"].text);
-    if (name != "postgresql" && name != "default")
-        return invalidAt(value.at, "this dialect is unknown: use 'postgresql' or 'default'");
+    // Stored jobs may call Flink's dialect 'default'.
+    if (name != "postgresql" && name != "flink" && name != "default")
+        return invalidAt(value.at, "this dialect is unknown: use 'postgresql' or 'flink'");
     if (!catalog.entries.empty() || !catalog.functions.empty() || !catalog.graph.roots.empty())
         return invalidAt(value.at,
                          "the dialect applies to the whole job: move SET dialect before "

@@ -85,10 +85,7 @@ std::uint16_t modifierOf(const std::string& name, DataType type, const Syntax& t
 Result<DataType> inDialect(const std::string& name, DataType type, const Syntax& typeName)
 {
     FS_TRY(type, typeName.has("typmods") ? withSizes(type, typeName) : type);
-    if (typeName.dialect == SqlDialect::kDefault) {
-        type.differsInPostgres = name == "timestamp";
-        return type;
-    }
+    if (typeName.dialect != SqlDialect::kPostgres) return type;
     if (name == "timestamp") type.form = TypeForm::kLocal;
     if (type.kind == TypeKind::kTimestamp) type.scale = kMicrosScale;
     type.modifier = modifierOf(name, type, typeName);
