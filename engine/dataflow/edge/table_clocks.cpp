@@ -15,6 +15,16 @@ constexpr std::int64_t kQuietForEverMs = -kNoTime / 2;  // may be added to an ev
 
 void raiseTime(std::int64_t& ms, std::int64_t toMs) { ms = std::max(ms, toMs); }
 
+Result<TimeZone> zoneOfEventTime(const sql::SourceTable& table)
+{
+    sql::DataType type;
+    if (table.time) type = table.time->type;
+    if (table.timeColumn) type = table.columns.at(*table.timeColumn).type;
+    const auto zone = table.options.find("time_zone");
+    if (type.form != sql::TypeForm::kLocal || zone == table.options.end()) return TimeZone();
+    return TimeZone::named(zone->second);
+}
+
 }  // namespace
 
 TimeRules timeRulesOf(const EdgeOptions& options, const sql::Plan* plan)
@@ -68,6 +78,7 @@ Result<TableClocks> TableClocks::of(const EdgeOptions& options, const sql::Plan*
             table.name = source.name;
             table.standsApart =
                 source.rules && source.rules->hasClock && !source.rules->isInsertOnly;
+            FS_TRY(table.zone, zoneOfEventTime(source));
         }
         table.uri = sourceText(schema, i);
         table.timed = job.reachMs() > 0 && mayHaveEventTime(schema, i);
@@ -155,6 +166,7 @@ void TableClocks::advanceGroup(const SourceSet& group, WallMillis wallMs)
     std::int64_t newestMs = kNoTime;
     std::int64_t quietMs = kQuietForEverMs;
     std::int64_t idleMs = 0;
+    std::int64_t presentMs = kNeverMs;
     for (std::size_t i = 0; i < tables_.size(); ++i) {
         const Table& table = tables_[i];
         if (!table.timed || table.standsApart || !group[i]) continue;
@@ -162,10 +174,11 @@ void TableClocks::advanceGroup(const SourceSet& group, WallMillis wallMs)
         raiseTime(newestMs, table.latestMs);
         raiseTime(idleMs, table.idleMs);
         quietMs = std::min(quietMs, table.quietEverywhereMs);
+        presentMs = std::min(presentMs, table.zone.localOf(wallMs));
     }
     if (ms == kNeverMs) {
         if (newestMs == kNoTime) return;
-        ms = std::min(std::max(newestMs + quietMs, wallMs - idleMs), newestMs + reachMs_);
+        ms = std::min(std::max(newestMs + quietMs, presentMs - idleMs), newestMs + reachMs_);
     }
     for (std::size_t i = 0; i < tables_.size(); ++i)
         if (group[i] && (!tables_[i].standsApart || tables_[i].input.ended))

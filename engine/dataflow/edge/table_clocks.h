@@ -2,6 +2,7 @@
 // TableClocks keeps the stream time of each source table, and advances that of quiet and ended
 // tables: with the other partitions of a cluster, with combined tables, and with the wall clock.
 // docs/internals/event-time.md has the rules. Pure.
+#include "engine/common/model/job/time_zone.h"
 #include "engine/connectors/source/input_time.h"
 #include "engine/connectors/source/quiet_timer.h"
 #include "engine/dataflow/edge/block_cutter.h"
@@ -47,6 +48,7 @@ private:
         // The versions of a database table. Other tables do not follow its time, which is the
         // present.
         bool standsApart = false;
+        TimeZone zone;  // whose clock a local event time follows; UTC for instants
         std::int64_t idleMs = 0;
         std::int64_t holdMs = 0;
         std::int64_t latestMs = kNoTime;

@@ -66,6 +66,7 @@ Result<TableDefinition> TableDefinition::declare(const Syntax& statement, Catalo
         && (table.option("uri") + table.option("table-name")).empty())
         table.table_.options.emplace("table", table.table_.name);
     table.jobZone_ = catalog.timeZone;
+    table.keepsLocalTime_ = catalog.isPostgres();
     table.hasFixedIntervals_ = catalog.options.hasFixedIntervals && !catalog.isPostgres();
     FS_TRY_STATUS(table.addElements(statement));
     if (table.table_.columns.empty()) return table;
@@ -87,12 +88,15 @@ Status TableDefinition::addElements(const Syntax& statement)
     return {};
 }
 
-// The watermark follows instants, so the zone applies even to a local time.
+// A table's own zone makes its event time an instant. In PostgreSQL's dialect, the job's zone does
+// so only for a database's log, whose watermark is the server's clock.
 void TableDefinition::applyZoneToEventTime(Fields& columns) const
 {
+    const bool usesJobZone = !keepsLocalTime_ || readsDatabaseLog(table_.options);
+    if (timeZone().empty() && (jobZone_.empty() || !usesJobZone)) return;
     for (Field& field : columns)
-        if (field.type.form == TypeForm::kLocal && (!timeZone().empty() || !jobZone_.empty())
-            && !watermark_.empty() && watermark_[0].has("fields")
+        if (field.type.form == TypeForm::kLocal && !watermark_.empty()
+            && watermark_[0].has("fields")
             && sameName(watermark_[0]["fields"].items.back().text, field.name))
             field.type.form = TypeForm::kPlain;
 }

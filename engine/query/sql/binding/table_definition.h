@@ -37,6 +37,7 @@ private:
     SourceTable table_;
     TextPosition at_;
     std::string jobZone_;
+    bool keepsLocalTime_ = false;  // see applyZoneToEventTime()
     bool hasFixedIntervals_ = false;
     std::vector<std::uint8_t> timeDigits_;  // see ChangeRules
     std::vector<Syntax> key_;

@@ -24,7 +24,8 @@ using Times = std::vector<std::int64_t>;
 
 // The tables have had rows up to 500, 100 and 300.
 struct ClockRig {
-    explicit ClockRig(Times idleMs = {}, std::uint32_t partitions = 0)
+    explicit ClockRig(Times idleMs = {}, std::uint32_t partitions = 0, const std::string& set = {})
+        : plan(sql::compileSql(set + kThreeTables).value())
     {
         EdgeOptions options;
         options.schema = sql::schemaOfPlan(plan, {{"a", "csv:a"}, {"b", "csv:b"}, {"c", "csv:c"}});
@@ -39,12 +40,13 @@ struct ClockRig {
     {
         for (const Instant end = now + span; now < end; now = now + 100ms) {
             clocks.take(inputs, {}, now);
-            clocks.advance(0, sendersMs);
+            clocks.advance(wallMs, sendersMs);
         }
         return {clocks.byTable().begin(), clocks.byTable().end()};
     }
 
-    sql::Plan plan = sql::compileSql(kThreeTables).value();
+    sql::Plan plan;
+    WallMillis wallMs = 0;
     std::vector<TableTime> cluster;
     std::vector<InputTime> inputs;
     TableClocks clocks;
@@ -122,6 +124,14 @@ private Q_SLOTS:
         QCOMPARE(rig.after(2s), (Times{500, 500, 300}));
         const std::int64_t closedMs = 500 + rig.plan.reachMs;
         QCOMPARE(rig.after(30s), (Times{closedMs, closedMs, 300}));
+    }
+
+    void idleTable_withLocalTimes_followsTheClockOfItsZone()
+    {
+        constexpr std::int64_t kFiveHoursMs = 18'000'000;
+        ClockRig rig({100, 100, 0}, 0, "SET time_zone = 'America/Bogota';");
+        rig.wallMs = kFiveHoursMs + 1100;
+        QCOMPARE(rig.after(300ms), (Times{1000, 1000, 300}));
     }
 
     void tableWithoutIdle_takesThatOfACombinedTable()
