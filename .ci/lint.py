@@ -1,6 +1,7 @@
 """Lints every source file that is not listed in .ci/unlinted.txt.
 
-Usage: lint.py ROOT BUILD_FOLDER JOBS [--bounded]. `./dev lint` installs the tools and builds first.
+Usage: lint.py ROOT BUILD_FOLDER JOBS [--bounded] [--changed]. `./dev lint` installs the tools and
+builds first.
 A check that passed is recorded under a hash of its inputs, and is skipped until they change.
 """
 import concurrent.futures
@@ -12,6 +13,7 @@ import sys
 import threading
 from typing import Iterator
 
+from changes import changed_files
 from lint_check import Check
 from tidy_units import tidy_checks
 
@@ -110,11 +112,15 @@ class Runner:
         return "passed"
 
 
-def main(root: str, build: str, jobs: str, option: str = "") -> int:
+def main(root: str, build: str, jobs: str, *options: str) -> int:
     os.chdir(root)
     files = new_files()
+    changed = changed_files() if "--changed" in options else None
+    # The other linters take seconds for all files.
+    tidied = [path for path in files
+              if changed is None or path in changed or ".clang-tidy" in changed]
     checks = [*text_checks(files),
-              *tidy_checks(files, pathlib.Path(build), bounded=option == "--bounded")]
+              *tidy_checks(tidied, pathlib.Path(build), bounded="--bounded" in options)]
     with concurrent.futures.ThreadPoolExecutor(int(jobs)) as pool:
         outcomes = list(pool.map(Runner(checks, cache_folder()).run, checks))
     print("lint: " + ", ".join(f"{outcomes.count(outcome)} {outcome}"
@@ -123,5 +129,5 @@ def main(root: str, build: str, jobs: str, option: str = "") -> int:
 
 
 if __name__ == "__main__":
-    valid = len(sys.argv) >= 4 and sys.argv[4:] in ([], ["--bounded"])
+    valid = len(sys.argv) >= 4 and set(sys.argv[4:]) <= {"--bounded", "--changed"}
     sys.exit(main(*sys.argv[1:]) if valid else __doc__)

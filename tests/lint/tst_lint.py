@@ -44,9 +44,13 @@ class Lint(unittest.TestCase):
                            "build/compile_commands.json": json.dumps(commands)}.items():
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_text(text)
+        return self.run_lint(*options)
+
+    def run_lint(self, *options):
         return subprocess.run([sys.executable, "-B", ROOT / ".ci/lint.py", self.root, "build", "2",
                                *options],
-                              env={**os.environ, "XDG_CACHE_HOME": str(self.folder)},
+                              env={**os.environ, "XDG_CACHE_HOME": str(self.folder),
+                                   "FORESHARD_BASE": "HEAD"},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
     def test_an_error_fails_only_in_a_new_file(self):
@@ -95,6 +99,19 @@ class Lint(unittest.TestCase):
         self.assertIn("0 passed, 2 cached", self.lint({}, old=["src/a.h"]).stdout)
         changed = self.lint({"src/a.h": "#pragma once\n"}, old=["src/a.h"])
         self.assertIn("1 passed, 1 cached", changed.stdout)
+
+    def test_only_changed_files_are_tidied_on_request_unless_the_rules_have_changed(self):
+        self.assertEqual(self.lint({"src/a.cpp": NULL_READ}).returncode, 1)
+        for step in ("init", "-q"), ("add", "."), ("commit", "-qm", "Begin"):
+            subprocess.run(["git", "-c", "user.name=A", "-c", "user.email=a@example.com", *step],
+                           cwd=self.root, check=True)
+        (self.root / "src/b.h").write_text("#pragma once\n\nint Thrice(int value);\n")
+        printed = self.run_lint("--changed").stdout
+        self.assertIn("identifier-naming", printed)
+        self.assertNotIn("NullDereference", printed)
+        with open(self.root / ".clang-tidy", "a") as rules:
+            rules.write("# changed\n")
+        self.assertIn("NullDereference", self.run_lint("--changed").stdout)
 
     def test_an_exemption_for_a_missing_file_fails(self):
         done = self.lint({}, old=["src/moved.cpp"])
