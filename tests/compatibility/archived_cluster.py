@@ -18,26 +18,30 @@ from typing import Any, Callable
 from brokers import NATS_SERVER
 
 HOME = pathlib.Path("/var/local")
-HOME_OF_096060B0 = pathlib.Path("/srv/orders")
+ORDERS_HOME = pathlib.Path("/srv/orders")
 # Links keep the rest of /srv visible, because the checkout may be there.
 MOUNTS = f"""mount -t tmpfs tmpfs {HOME}; mkdir {HOME}/.srv; mount --rbind /srv {HOME}/.srv
-    mount -t tmpfs tmpfs /srv; mkdir {HOME_OF_096060B0}
+    mount -t tmpfs tmpfs /srv; mkdir {ORDERS_HOME}
     find {HOME}/.srv -mindepth 1 -maxdepth 1 ! -name orders -exec ln -s {{}} /srv ';'"""
 MACHINES = "abc"
 NATS_PORT = 4222
 
 
-def enter_namespaces() -> bool:
-    """Restarts this script in private namespaces. False: the system does not allow them."""
+def enter_namespaces(own_host: bool = False) -> bool:
+    """Restarts this script in private namespaces. False: the system does not allow them.
+
+    With `own_host`, it also has its own host name, and all its processes end with it.
+    """
+    host = ["--uts", "--pid", "--fork", "--kill-child", "--mount-proc"] if own_host else []
     if os.environ.get("FORESHARD_ISOLATED") == str(os.getpid()):
         return True
     isolated = ["unshare", *(["--map-root-user"] if os.getuid() else []), "--mount", "--net",
-                "sh", "-ec", "PATH=$PATH:/usr/sbin:/sbin; ip link set lo up; "
+                *host, "sh", "-ec", "PATH=$PATH:/usr/sbin:/sbin; ip link set lo up; "
                 f'{MOUNTS}; exec "$@"', "sh"]
     if subprocess.run([*isolated, "true"]).returncode != 0:
         return False
     os.execvpe("unshare", [*isolated, sys.executable, "-B", *sys.argv],
-               {**os.environ, "FORESHARD_ISOLATED": str(os.getpid())})
+               {**os.environ, "FORESHARD_ISOLATED": str(1 if own_host else os.getpid())})
 
 
 class ArchivedCluster(contextlib.ExitStack):

@@ -5,14 +5,15 @@ Each archive has job.sql, orders.csv, and backups from after the first two order
 import tarfile
 import unittest
 
-from program import ROOT, ProgramTest, rows_of
+from program import ProgramTest, rows_of
+from released_cases import RELEASED
 
 TOTALS = [["ann", "25"], ["bob", "35"]]
 
 
 class ReleasedBackups(ProgramTest):
     def unpack(self, name):
-        with tarfile.open(ROOT / "tests/compatibility/released" / name) as archive:
+        with tarfile.open(RELEASED / name) as archive:
             archive.extractall(self.folder)
         self.append("orders.csv", "ann,5")
 
@@ -40,6 +41,15 @@ class ReleasedBackups(ProgramTest):
         self.call("restore", "--from", "cluster-backup", "--data", "c", "--sql", "job.sql")
         self.wait_for(lambda: TOTALS == sorted(
             rows_of(self.call("results", "--data", "c/m0", code=None).stdout)[1:]))
+
+    def test_a_cluster_of_e40478d1_restores_in_its_dialect(self):
+        with tarfile.open(RELEASED / "catalog/e40478d1.tar.xz") as archive:
+            archive.extractall(self.folder, [one for one in archive if one.name[:2] != "c/"])
+        self.append("sales.csv", "s0,1000")
+        self.addCleanup(self.call, "stop", "--data", "new", code=None)
+        self.call("restore", "--from", "backup", "--data", "new")
+        self.wait_for(lambda: ["s0", "166"] in rows_of(  # 7,321 / 44, without the fraction
+            self.call("results", "--data", "new/m0", code=None).stdout))
 
 
 if __name__ == "__main__":

@@ -1,20 +1,22 @@
 """Every cluster in released/clusters resumes, and delivers each result exactly once."""
 import contextlib
+import itertools
 import json
 import shutil
 import subprocess
 import unittest
 
-from archived_cluster import HOME, HOME_OF_096060B0, MACHINES, ArchivedCluster, enter_namespaces
+from archived_cluster import HOME, ORDERS_HOME, MACHINES, ArchivedCluster, enter_namespaces
 from program import PROGRAM
 from released_cases import RELEASED
 
 ISOLATED = __name__ == "__main__" and enter_namespaces()
+ORDERS_ARCHIVES = "clusters/096060b0.tar.xz", "clusters/e40478d1.tar.xz"
 
 
 @contextlib.contextmanager
 def unpacked(archive, name):
-    home = HOME_OF_096060B0 if archive == "clusters/096060b0.tar.xz" else HOME
+    home = ORDERS_HOME if archive in ORDERS_ARCHIVES else HOME
     with ArchivedCluster(PROGRAM.resolve(), name, home) as cluster:
         subprocess.run(["tar", "-xJf", RELEASED / archive, "-C", home, "--no-same-owner",
                         "--no-anchored", name], check=True)
@@ -41,8 +43,8 @@ class ReleasedClusters(unittest.TestCase):
 
     def assert_each_release_resumes(self, name):
         archives = sorted(RELEASED.glob("clusters/*.tar.xz"))
-        self.assertLessEqual({"cc1581b7.tar.xz", "format-4.tar.xz", "096060b0.tar.xz"},
-                             {one.name for one in archives})
+        self.assertLessEqual({"cc1581b7.tar.xz", "format-4.tar.xz", "096060b0.tar.xz",
+                              "e40478d1.tar.xz"}, {one.name for one in archives})
         for archive in archives:
             with self.subTest(archive.name), unpacked(f"clusters/{archive.name}", name) as cluster:
                 self.assert_resumes(cluster)
@@ -63,8 +65,9 @@ class ReleasedClusters(unittest.TestCase):
         self.assert_each_release_resumes("partitioned")
 
     def test_a_killed_cluster_and_one_without_a_broker_resume(self):
-        for name in "partitioned-killed", "no-broker":
-            with self.subTest(name), unpacked("clusters/096060b0.tar.xz", name) as cluster:
+        for archive, name in itertools.product(ORDERS_ARCHIVES,
+                                               ("partitioned-killed", "no-broker")):
+            with self.subTest(f"{archive} {name}"), unpacked(archive, name) as cluster:
                 self.assert_resumes(cluster)
 
     def test_a_cluster_keeps_its_versions_and_rolls_back(self):

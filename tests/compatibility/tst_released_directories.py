@@ -27,7 +27,7 @@ class ReleasedDirectories(ReleasedTest):
                               "plan-4/sql-overall-killed", "plan-5/sql-subqueries-killed",
                               "plan-6/sql-types-killed", "plan-7/sql-revised-killed",
                               "plan-8/pipeline-killed", "096060b0/sql-edited",
-                              "plan-9-clock/sql-clock-killed"},
+                              "plan-9-clock/sql-clock-killed", "e40478d1/finished"},
                              set(cases))
         for case in cases:
             with self.subTest(case):
