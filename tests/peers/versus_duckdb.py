@@ -14,7 +14,7 @@ import jvm
 import postgres
 from program import reserve_port
 
-DUCKDB = "duckdb==1.4.5"
+DUCKDB = "duckdb==2.0.1"
 ORDER_COLUMNS = {"id": "BIGINT", "ts": "TIMESTAMP", "customer": "TEXT", "product": "BIGINT",
                  "state": "TEXT", "total": "DECIMAL(9, 2)", "note": "TEXT"}
 # A thousand orders a second, from 100,000 customers with Zipf frequencies.
