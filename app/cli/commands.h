@@ -41,6 +41,7 @@ void addSinkCommand(CLI::App& app, int& exitCode);
 void addResinkCommand(CLI::App& app, int& exitCode);
 void addBackupCommand(CLI::App& app, int& exitCode);
 void addRejectCommands(CLI::App& app, int& exitCode);  // rejects, retry
+void addSetAsideCommand(CLI::App& app, int& exitCode);
 void addProduceCommand(CLI::App& app, int& exitCode);
 void addCompareCommand(CLI::App& app, int& exitCode);
 void addPgSlotsCommand(CLI::App& app, int& exitCode);

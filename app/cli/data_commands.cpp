@@ -4,6 +4,7 @@
 #include "app/cli/origin.h"
 #include "app/cli/ctl/reply_output.h"
 #include "app/cli/run/run_settings.h"
+#include "engine/job/archive/view_health.h"
 #include "engine/server/report/operator_report.h"
 #include "app/settings/add_option.h"
 #include "engine/job/archive/archive.h"
@@ -110,6 +111,9 @@ int printResults(ResultTable& table, const ResultFlags& flags, const ResultQuery
                  const std::vector<std::string>& views, const std::string& what)
 {
     const std::string& format = flags.format;
+    if (const Status health = checkHealth(table); !health.ok()) return reportError(health.error());
+    if (table.health().skippedRows > 0)
+        say("results: " + sql::skippedRowsText("the view", table.health().skippedRows), Tone::kWarning);
     if (!table.isView()) sayBeyond(table, format);
     for (const OperatorSnapshot& one : table.operators()) {
         const bool asked =

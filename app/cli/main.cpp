@@ -146,6 +146,7 @@ void addCommands(CLI::App& app, int& exitCode)
     addExplainCommand(app, exitCode);
     addDataCommands(app, exitCode);
     addRejectCommands(app, exitCode);
+    addSetAsideCommand(app, exitCode);
     addDeadletterCommand(app, exitCode);
     addHistoryCommand(app, exitCode);
     addWhyCommand(app, exitCode);

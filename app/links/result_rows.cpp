@@ -5,6 +5,7 @@
 #include "engine/job/archive/remote_results.h"
 #include "engine/job/archive/results.h"
 #include "engine/job/archive/verify.h"
+#include "engine/job/archive/view_health.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/files/whole_file.h"
@@ -182,6 +183,7 @@ Result<StoredResults> readStored(const std::string& data, const ui::ResultQuesti
     for (int again = 0; again < 3 && !read.ok() && read.error().code == Errc::kNotFound; ++again)
         read = readResults(disk, data, *job, query);
     if (!read.ok()) return read.error();
+    FS_TRY_STATUS(checkHealth(*read));
     return StoredResults{std::move(job), plan, std::move(*read)};
 }
 

@@ -8,7 +8,7 @@ std::vector<HelpGroup> programGroups()
     return {
         {"Job commands", "start deploy status results backup restore stop run explain ctl"},
         {"Stored data commands",
-         "rejects retry deadletter locate verify compare rebuild resink history why"},
+         "rejects retry set-aside deadletter locate verify compare rebuild resink history why"},
         {"Cluster and service commands",
          "cluster serve keys member predictor produce sink pg-slots"},
         {"Planning commands", "backtest predict rehearse"},

@@ -236,6 +236,9 @@ void addEngineOptions(CLI::App& command, RunWords& words)
     addOption(command, "--on-poison skip|stop", words.onPoison,
               "action when the operator fails 3 times on a record (default: skip): write it to the "
               "dead-letter log, or stop the engine");
+    addOption(command, "--max-rejects N|P%", words.maxRejects,
+              "skip up to this many rejected rows; beyond that, a run stops with exit code 1, and "
+              "a cluster's job stops reading");
     addOption(command, "--on-bad-change stop|skip", words.onBadChange,
               "action when a changelog table cannot apply a change (default: stop)")
         ->check(CLI::IsMember({"stop", "skip"}));

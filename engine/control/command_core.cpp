@@ -82,6 +82,11 @@ void CommandCore::take(Instant now, const std::string& from, const Command& comm
             [&](const TestAlertCommand&) {
                 answered(Error{Errc::kInvalid, "a partition sends no alerts: remove --partition"});
             },
+            [&](const SetAsideCommand&) {
+                if (life_.stopping) return answered(stoppingError());
+                if (!command.dryRun) effects.send("edge", Command{.body = command.body});
+                answered(dryRun(command, "the failed rows are being set aside"));
+            },
             [&](const BalanceCommand& m) { balance(from, command, m.mode, effects); },
             [&](const auto&) { plan(now, from, command, effects); },
         },

@@ -69,6 +69,9 @@ std::string membershipText(const CommandBody& body)
     if (const auto* m = std::get_if<InvitationCommand>(&body))
         return (m->revoke ? "revoke the invitation of " : "invite ")
                + printable(m->name.substr(0, kNameBytesKept));
+    if (const auto* m = std::get_if<SetAsideCommand>(&body))
+        return "set aside the failed rows of "
+               + (m->output.empty() ? "all outputs" : printable(m->output.substr(0, kNameBytesKept)));
     if (std::holds_alternative<TestAlertCommand>(body)) return "send a test alert";
     return std::holds_alternative<InviteMachineCommand>(body) ? "create a join token" : "";
 }

@@ -38,7 +38,7 @@ Status checkFaultSet(const std::string& faultSet)
         "all,none,network,disk,commands,poison,reshard,plans,standby,members,pieces,spill,scale,"
         "hostile,"
         "crash-sink,remove-segment,replace-source,replace-control,operators,machines,savepoints,"
-        "pipelines,large-steps");
+        "pipelines,large-steps,failures");
     for (const FaultKind kind : kFaultKinds)
         known.insert(faultName(kind));
     for (const std::string& word : faultWords(faultSet)) {

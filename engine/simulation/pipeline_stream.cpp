@@ -117,6 +117,18 @@ constexpr std::array kOptimizedQueries = {
     ("SELECT b.g, count(*) AS many FROM a JOIN b ON a.v = b.v JOIN counts c ON c.k = b.k WHERE c.n "
      "% 2 = 0 AND b.g = 1 GROUP BY b.g")};
 
+// For the fault word `failures`. The first four fail while a key has a certain count, at the
+// output, in an earlier stage, before a stage and in a join. The others fail for good.
+constexpr std::array kFailingQueries = {
+    ("SELECT k, 100 / (n - 4) AS part FROM counts"),
+    ("SELECT n % 3 AS m, sum(100 / (n - 5)) AS total FROM counts GROUP BY n % 3"),
+    ("SELECT g, sum(100 / (n - 3)) AS total FROM (SELECT g, k, count(*) AS n FROM a WHERE v < 30 "
+     "GROUP BY g, k) s GROUP BY g"),
+    ("SELECT b.g, count(*) AS many FROM b JOIN counts c ON c.k = b.k AND 100 / (c.n + b.g - 9) > 1 "
+     "WHERE b.v < 10 GROUP BY b.g"),
+    ("SELECT k, sum(1000 / (v + 100 * g)) AS total FROM a GROUP BY k"),
+    ("SELECT k, 1000 / (v + 100 * g) AS part FROM a")};
+
 constexpr const char* kStarMark = "; /* b is small */";
 // Star joins, if the planner takes `b` for a small table.
 constexpr std::array kStarQueries = {
@@ -133,26 +145,31 @@ std::int64_t signedBelow(SplitMix64& random, std::uint64_t bound)
     return static_cast<std::int64_t>(random.below(bound));
 }
 
-Bytes drawTable(SplitMix64& random, std::size_t table, std::uint64_t count, bool late,
-                DrawnRows& rows)
+struct TableShape {
+    std::uint64_t rows = 0;
+    bool hasLateRows = false;
+    bool hasRejectedRows = false;
+};
+
+Bytes drawTable(SplitMix64& random, std::size_t table, TableShape shape, DrawnRows& rows)
 {
     const std::uint64_t keys = 1 + random.below(random.chance(300) ? 300 : 30);
     Bytes file = "k,g,v,t,source\n";
     // Shortly before the simulated wall clock. Steps of half a second often hit a window's end.
     std::int64_t nowMs = 1'699'999'500'000;
-    for (; count > 0; --count) {
+    for (; shape.rows > 0; --shape.rows) {
         nowMs += 500 * signedBelow(random, random.chance(5) ? 200 : 3);
         DrawnRow row{table};
         if (random.chance(980)) row.k = 'k' + std::to_string(random.below(1 + random.below(keys)));
         row.g = signedBelow(random, 6);
         row.v = random.chance(30) ? sql::kNullCell : signedBelow(random, 100);
-        row.t = nowMs - 500 * signedBelow(random, late && random.chance(100) ? 80 : 8);
+        row.t = nowMs - 500 * signedBelow(random, shape.hasLateRows && random.chance(100) ? 80 : 8);
         const Bytes line = row.k + ',' + std::to_string(row.g) + ','
                            + (row.v == sql::kNullCell ? "" : std::to_string(row.v)) + ','
                            + isoMoment(row.t) + ',' + std::to_string(table) + '\n';
         rows[line] = row;
         file += line;
-        if (random.chance(10)) file += "k0,few,many,never,too,long\n";
+        if (random.chance(10) && shape.hasRejectedRows) file += "k0,few,many,never,too,long\n";
     }
     return file;
 }
@@ -182,6 +199,18 @@ std::vector<sql::RowBatch> emptyTables(const sql::Plan& plan)
     tables.reserve(plan.sources.size());
     for (const sql::SourceTable& source : plan.sources)
         tables.emplace_back(source.columns);
+    return tables;
+}
+
+std::vector<sql::RowBatch> rowsBetween(const sql::Plan& plan, const DrawnPipeline& drawn,
+                                       Offset begin, Offset end)
+{
+    std::vector<sql::RowBatch> tables = emptyTables(plan);
+    for (auto next = drawn.rows.lower_bound(begin); next != drawn.rows.lower_bound(end); ++next) {
+        const auto& [offset, row] = *next;
+        appendDrawn(row, plan.sources[row.table].columns, tables[row.table]);
+        tables[row.table].endRow(false, offset, 0);
+    }
     return tables;
 }
 
@@ -237,6 +266,12 @@ void shrinkForStages(ClusterShape& shape, SplitMix64& random, std::size_t stages
     shape.shards = 1 + shape.shardsPerStage * static_cast<std::uint32_t>(stages);
     shape.operatorSpec = {};
     if (random.chance(300)) shape.frameOutputBytes = 50 + random.below(500);
+}
+
+std::string drawFailingView(SplitMix64& random)
+{
+    return std::string("SET on_error = 'fail'; CREATE MATERIALIZED VIEW one AS ")
+           + kFailingQueries.at(random.below(kFailingQueries.size())) + ';';
 }
 
 class WeightTable final : public sql::LookupTable {
@@ -315,6 +350,7 @@ DrawnPlans planDrawn(const std::string& text)
     // Without event times, a small table's file is read before any fact.
     sql::CompileOptions options{.keepsEventTime = hasSizes && textHash(text) % 4 != 0,
                                 .inherited = {.dialect = sql::SqlDialect::kDefault}};
+    options.inherited.onError = sql::OnError::kSkip;
     DrawnPlans plans{sql::compileSql(text, options).value(), {}};
     options.measureTable = [](const sql::SourceTable& table) -> std::uint64_t {
         return table.name.ends_with('b') ? 1U << 20U : 1U << 27U;
@@ -332,6 +368,16 @@ std::uint64_t digestOfRow(std::span<const Cell> cells)
     return textHash(one.begin()->first);
 }
 
+// In one block, each stage computes only the final rows.
+bool failsBefore(const sql::Plan& plan, const DrawnPipeline& drawn, Offset end)
+{
+    if (!plan.failsOnErrors()) return false;
+    const auto run = sql::LocalRun::start(plan, simulatedLookup(0, 0)).value();
+    const Status ran = run->feed(rowsBetween(plan, drawn, 0, end), 0);
+    FS_CHECK(ran.ok());
+    return run->errors().count > 0;
+}
+
 std::set<std::uint64_t> prefixDigests(const sql::Plan& plan, const DrawnPipeline& drawn,
                                       const std::set<Offset>& ends)
 {
@@ -339,6 +385,7 @@ std::set<std::uint64_t> prefixDigests(const sql::Plan& plan, const DrawnPipeline
     std::uint64_t digest = 0;
     std::set<std::uint64_t> digests{digest};
     std::size_t counted = 0;
+    Offset fed = 0;
     const auto note = [&](const Status& ran) {
         FS_CHECK(ran.ok());
         const sql::RowBatch& changes = run->changes(0);
@@ -348,17 +395,10 @@ std::set<std::uint64_t> prefixDigests(const sql::Plan& plan, const DrawnPipeline
                 cells[i] = sql::cellOf(changes.columns[i], counted, texts);
             digest += changes.retracts[counted] != 0 ? -digestOfRow(cells) : digestOfRow(cells);
         }
-        digests.insert(digest);
+        if (!failsBefore(plan, drawn, fed)) digests.insert(digest);
     };
-    auto next = drawn.rows.begin();
     const auto feedUpTo = [&](Offset end) {
-        std::vector<sql::RowBatch> tables = emptyTables(plan);
-        for (; next != drawn.rows.end() && next->first < end; ++next) {
-            const DrawnRow& row = next->second;
-            appendDrawn(row, plan.sources[row.table].columns, tables[row.table]);
-            tables[row.table].endRow(false, next->first, 0);
-        }
-        note(run->feed(std::move(tables), 0));
+        note(run->feed(rowsBetween(plan, drawn, std::exchange(fed, end), end), 0));
     };
     const Offset size = drawn.transactionRecords;
     for (const Offset end : ends)
@@ -383,17 +423,18 @@ RowCounts referenceOf(const sql::Plan& plan, const std::vector<DrawnRow>& rows)
 
 RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const SimulationOptions& options)
 {
-    const bool windows = random.chance(450);
-    DrawnPipeline drawn{drawView(random, windows)};
+    const bool fails = faultWords(options.faultSet).contains("failures");
+    const bool windows = random.chance(450) && !fails;
+    DrawnPipeline drawn{fails ? drawFailingView(random) : drawView(random, windows)};
     drawSink(shape, options.seed);
     const bool hasLargeSteps = faultWords(options.faultSet).contains("large-steps");
-    shape.sink = shape.sink || hasLargeSteps;
+    shape.sink = shape.sink || hasLargeSteps || (fails && random.chance(600));
     // A sink file takes only one output.
-    if (!shape.sink && random.chance(150))
+    if (!shape.sink && !fails && random.chance(150))
         drawn.query += std::string(" CREATE MATERIALIZED VIEW two AS SELECT max(n) FROM ")
                        + (windows ? "panes;" : "counts;");
     auto [reference, plan] = planDrawn(kSimTables + drawHelpers(random) + drawn.query);
-    if (options.seed % 11 == 0) plan.outputs.front().isConsistent = false;
+    if (options.seed % 11 == 0 && !fails) plan.outputs.front().isConsistent = false;
     if (shape.sink && random.chance(500)) {
         plan.outputs.front().materialized = false;
         plan.outputs.front().options = {{"uri", "csv:sink/rows"}};
@@ -407,8 +448,8 @@ RandomStream drawPipeline(SplitMix64& random, ClusterShape& shape, const Simulat
     std::vector<NamedSource> sources;
     for (const sql::SourceTable& source : plan.sources) {
         stream.path = "in/" + source.name;
-        stream.files[stream.path] =
-            drawTable(random, sources.size(), shape.records / plan.sources.size(), windows, rows);
+        stream.files[stream.path] = drawTable(
+            random, sources.size(), {shape.records / plan.sources.size(), windows, !fails}, rows);
         sources.push_back({source.name, "csv:" + stream.path});
     }
     if (sources.size() > 1) stream.path = "in/merged";

@@ -49,8 +49,10 @@ struct DrawnPipeline {
 
 // The sum over the rows, so the digests of changes add up to that of their result.
 std::uint64_t digestOfRow(std::span<const Cell> cells);
+// Whether the rows before this offset put the plan's output in error.
+bool failsBefore(const sql::Plan& plan, const DrawnPipeline& drawn, Offset end);
 // The digests of the first output at the start, at the end, and once the transactions that reach
-// these offsets are complete.
+// these offsets are complete, unless it is in error then.
 std::set<std::uint64_t> prefixDigests(const sql::Plan& plan, const DrawnPipeline& drawn,
                                       const std::set<Offset>& ends);
 

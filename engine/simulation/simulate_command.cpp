@@ -159,6 +159,8 @@ SimulateCommand withFaultsFor(Mutant planted, SimulateCommand command)
         {Mutant::kCloseRoundEarly, "all,pipelines"},
         {Mutant::kCommitPartOfRound, "all,pipelines"},
         {Mutant::kCommitPartOfStep, "pipelines,large-steps"},
+        {Mutant::kHideFailure, "all,pipelines,failures"},
+        {Mutant::kReleaseInError, "all,pipelines,failures"},
         {Mutant::kReleaseBeforeCommit, kPartitioned},
         {Mutant::kIgnoreQuietInput, kPartitioned},
         {Mutant::kIgnoreFence, kPartitioned},

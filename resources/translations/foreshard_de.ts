@@ -108,6 +108,9 @@
     <message><source>Incident, resolved after %1, began %2</source><translation>Vorfall, behoben nach %1, Beginn %2</translation></message>
     <message><source>Incident, open for %1, began %2</source><translation>Vorfall, offen seit %1, Beginn %2</translation></message>
     <message><source>1 % of the records take longer than this to reach the sink, or the results if there is no sink.</source><translation>1 % der Datensätze brauchen länger bis zur Senke oder, ohne Senke, bis zu den Ergebnissen.</translation></message>
+    <message><source>Set the failed rows aside</source><translation>Fehlerhafte Zeilen zurückstellen</translation></message>
+    <message><source>Set aside</source><translation>Zurückstellen</translation></message>
+    <message><source>Rejected rows stay out of the results, and failed values become NULL.</source><translation>Abgelehnte Zeilen fehlen in den Ergebnissen, und fehlgeschlagene Werte werden NULL.</translation></message>
     <message><source>Send a test alert</source><translation>Testalarm senden</translation></message>
     <message><source>Whoever receives the alerts is notified.</source><translation>Die Empfänger der Alarme werden benachrichtigt.</translation></message>
     <message><source>Tests the webhook or command of the setting alert-to</source><translation>Testet den Webhook oder Befehl der Einstellung alert-to</translation></message>
@@ -2784,6 +2787,7 @@
     <message><source>A quiet input holds back the watermark</source><translation>Eine stille Eingabe hält das Watermark auf</translation></message>
     <message><source>Many rows are rejected</source><translation>Viele Zeilen abgelehnt</translation></message>
     <message><source>Many rows are late</source><translation>Viele Zeilen verspätet</translation></message>
+    <message><source>A view or sink is in error because of a row</source><translation>Sicht oder Senke wegen einer Zeile fehlerhaft</translation></message>
     <message><source>An expression fails for many rows</source><translation>Ausdruck schlägt für viele Zeilen fehl</translation></message>
     <message><source>A disk is low on space</source><translation>Platte knapp</translation></message>
     <message><source>The input is far below its usual rate</source><translation>Eingabe weit unter dem Üblichen</translation></message>

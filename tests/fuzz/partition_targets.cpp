@@ -41,7 +41,8 @@ void checkPayload(const Parcel& parcel)
     if (parcel.sender > 1 || !receiveOutputs(parcel, progress, outputs).ok()) return;
     for (const StageOutput& output : std::exchange(outputs, {})) {
         sql::RowBatch rows(sampleStage().columns);
-        if (sql::decodeOutput(output.packed, output.rows, rows).ok())
+        if (sql::Failures failures;
+            sql::decodeOutput(output.packed, output.rows, rows, failures).ok())
             FS_CHECK(rows.size() == output.rows);
     }
     // After a restart, the same parcel brings nothing new.

@@ -230,13 +230,20 @@ void runStageRows(BytesView input)
     sql::StageFrame frame;
     if (!sql::decodeStageFrame(input, sampleStage(), frame).ok()) {
         frame.inputs = {sql::RowBatch(sampleStage().columns)};
-        const auto rows = NumberReader(input).take<std::uint32_t>();
-        if (!sql::decodeOutput(input, rows, frame.inputs[0]).ok()) return;
+        frame.failures.clear();
+        const std::uint32_t rows = sql::rowsOfOutput(input);
+        if (!sql::decodeOutput(input, rows, frame.inputs[0], frame.failures).ok()) return;
         FS_CHECK(frame.inputs[0].size() == rows && rows <= sql::kOutputRowsMax);
         if (rows > sql::kStageFrameRowsMax) return;
     }
-    const Bytes encoded = sql::encodeStageFrame(frame);
     sql::StageFrame again;
+    if (!frame.failures.empty()) {
+        const Bytes encoded = sql::encodeFailureFrame(frame.failures);
+        FS_CHECK(sql::decodeStageFrame(encoded, sampleStage(), again).ok());
+        FS_CHECK(sql::encodeFailureFrame(again.failures) == encoded);
+        return;
+    }
+    const Bytes encoded = sql::encodeStageFrame(frame);
     FS_CHECK(sql::decodeStageFrame(encoded, sampleStage(), again).ok());
     FS_CHECK(again.watermarkMs == frame.watermarkMs && again.streamTimeMs == frame.streamTimeMs);
     for (std::size_t i = 0; i < frame.inputs.size(); ++i)
@@ -251,7 +258,10 @@ std::vector<Bytes> stageRowSeeds()
     frame.inputs[1].retracts.set(2, 1);
     frame.inputs[1].slots.set(1, 300);
     frame.inputs[1].watermarks.set(0, 70'000);
-    return {sql::encodeStageFrame(frame), sql::encodeBatch(frame.inputs[0])};
+    const sql::Failures failures{sql::failureOf("division by zero", {}, true),
+                                 {.kind = sql::Failure::Kind::kSetAside, .slot = 3, .slotsEnd = 9}};
+    return {sql::encodeStageFrame(frame), sql::encodeBatch(frame.inputs[0]),
+            sql::encodeFailureFrame(failures)};
 }
 
 // Constant columns take no bytes, so these few describe 16 million rows.

@@ -110,6 +110,20 @@ QUERIES = [
     "SELECT {same} FROM t WHERE id % 3 = 0 EXCEPT ALL SELECT {same} FROM t WHERE id % 7 = 1",
     "SELECT id FROM t WHERE {same} IN (SELECT {same} FROM t WHERE id < 4)",
 ]
+# In the dialect postgresql, each of these fails for some values of a column.
+FAILING = """1000 / whole; 7 % narrow; narrow * 20000000; (whole * 100)::smallint;
+    cents::numeric(3, 1); (CASE WHEN word LIKE 'a%' THEN NULL ELSE word END)::int"""
+FAILING_QUERIES = [
+    "SELECT id, {failing}, {any} FROM t",
+    "SELECT id, {failing} FROM t WHERE {flag}",
+    "SELECT id, {any} FROM t WHERE {failing} > 1",
+    "SELECT {any}, sum({failing}) FROM t GROUP BY 1",
+    "SELECT {any}, 100 / (count(*) - 2) FROM t GROUP BY 1",
+    "SELECT n, count(*) FROM (SELECT 100 / (count(*) - 2) AS n FROM t GROUP BY narrow) s GROUP BY 1",
+    "SELECT a.id, 100 / (a.whole - b.n) FROM t a "
+    "JOIN (SELECT flag, count(*) AS n FROM t GROUP BY 1) b ON a.flag = b.flag",
+    "SELECT a.id, b.id FROM t a LEFT JOIN t b ON a.flag = b.flag AND 9 / (a.narrow + b.whole) > 0",
+]
 # `f` has the columns of `t` and is much larger, so these become star joins.
 KEYED = "(SELECT id, {same} AS k, {any} AS v FROM %s) %s"
 STAR_QUERIES = [
@@ -166,6 +180,8 @@ class Grammar:
 
         def draw(match):
             name = same if match[1] == "same" else match[1]
+            if name == "failing":
+                return self.chance.choice(FAILING.split(";")).strip()
             if name == "aggregate":
                 return self.filled(self.chance.choice(self.aggregates).strip(), 1)
             return self.expression(self.chance.choice(self.groups.get(name, [name])), depth)

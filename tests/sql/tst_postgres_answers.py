@@ -13,7 +13,7 @@ from unittest import mock
 
 from postgres import Postgres
 from program import THOROUGH, ProgramTest
-from random_sql import QUERIES, STAR_QUERIES, Grammar
+from random_sql import FAILING_QUERIES, QUERIES, STAR_QUERIES, Grammar
 
 FIRST, LAST = map(int, os.environ.get("FORESHARD_SEEDS", "1-40" if THOROUGH else "1-3").split("-"))
 # PostgreSQL reads our rows into the types of its own answer, so spellings do not matter.
@@ -27,6 +27,7 @@ DIFFERENCE = """CREATE TEMP TABLE expected{n} AS {query};
 
 class RandomQueries(ProgramTest):
     forms = QUERIES
+    keys = 60
 
     @classmethod
     def setUpClass(cls):
@@ -34,7 +35,7 @@ class RandomQueries(ProgramTest):
 
     def write_rows(self, count):
         for _ in range(count):
-            key = self.chance.randrange(60) if self.changes else len(self.table)
+            key = self.chance.randrange(self.keys) if self.changes else len(self.table)
             line = self.table[key] = self.grammar.row(key)
             if self.changes and self.chance.random() < 0.2:
                 del self.table[key]
@@ -71,6 +72,8 @@ class RandomQueries(ProgramTest):
                + "".join(f"CREATE MATERIALIZED VIEW v{n} AS {query};\n"
                          for n, query in enumerate(queries)),
                "--shards", "1", "--nodes", "2", "--policy", "fixed:20")
+        if self.forms is FAILING_QUERIES:
+            return self.check_failures(job, queries)
         self.write_rows(60)
         with mock.patch.dict(os.environ, FORESHARD_CRASH_AT="frame.apply.after:5"):
             self.finish(*job, code=-signal.SIGKILL)
@@ -83,13 +86,40 @@ class RandomQueries(ProgramTest):
             self.assertTrue(any("star join" in one["summary"] for one in report["stages"]), job[1])
         self.compare(queries)
 
-    def compare(self, queries):
+    def check_failures(self, job, queries):
+        """Changes a few rows at a time, so that the views enter and leave the error state."""
+        failing = set()
+        for _ in range(8):
+            self.write_rows(3)
+            code = self.finish(*job, code=None).returncode
+            before, failing = failing, self.failing_in_postgres(queries)
+            self.assertEqual(code, 1 if failing else 0, job[1])
+            for n in failing:
+                done = self.call("results", "--data", "data", "--view", f"v{n}", code=None)
+                self.assertIn(f"view v{n} is in error", done.stderr, queries[n])
+            self.compare(queries, failing)
+            self.recoveries += len(before - failing)
+
+    def failing_in_postgres(self, queries):
+        script = self.tables_script() + "CREATE TEMP TABLE failed (n int);"
+        for n, query in enumerate(queries):
+            script += f"""DO $d$ BEGIN CREATE TEMP TABLE tried{n} AS {query}; EXCEPTION
+                WHEN data_exception THEN INSERT INTO failed VALUES ({n}); END $d$;"""
+        return set(map(int, self.postgres.script(script + "TABLE failed").split()))
+
+    def tables_script(self):
         columns = re.sub(r"TEXT(\[])?", r'\g<0> COLLATE "C"', self.grammar.declaration())
         script = "SET timezone = 'UTC'; SET intervalstyle = 'postgres';"
         for name, rows in ("t", list(self.table.values())), ("f", self.facts):
             script += f"""CREATE TEMP TABLE {name} ({columns}); INSERT INTO {name}
                 SELECT * FROM json_populate_recordset(NULL::{name}, $j${json.dumps(rows)}$j$);"""
+        return script
+
+    def compare(self, queries, failing=()):
+        script = self.tables_script()
         for n, query in enumerate(queries):
+            if n in failing:
+                continue
             printed = self.call("results", "--data", "data", "--view", f"v{n}", "--format", "jsonl")
             rows = printed.stdout.encode("latin-1").decode().splitlines()
             script += DIFFERENCE.format(n=n, query=query, rows=",".join(rows))
@@ -114,6 +144,11 @@ class RandomQueries(ProgramTest):
 
     def test_changes_in_the_dialect_postgresql(self):
         self.check_seeds(changes=True, setting="SET dialect = 'postgresql';\n")
+
+    def test_a_view_is_in_error_exactly_while_postgresql_fails(self):
+        self.forms, self.keys, self.recoveries = FAILING_QUERIES, 5, 0
+        self.check_seeds(changes=True, setting="SET dialect = 'postgresql';\n")
+        self.assertGreater(self.recoveries, 0)
 
     def test_star_joins_with_a_growing_table(self):
         self.forms = STAR_QUERIES

@@ -9,6 +9,7 @@
 #include "engine/common/model/job/job.h"
 #include "engine/common/model/job/job_rules.h"
 #include "engine/common/model/job/job_traits.h"
+#include "engine/common/model/status/output_error.h"
 #include "engine/connectors/format/csv/dialect.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/source/files/file_set_source.h"
@@ -236,6 +237,7 @@ Status buildState(ReplayRequest replay, EngineHostOptions options, RejectLimit& 
         return Error{Errc::kIo, "the engine stopped before the last record: try again"};
     sayOfValues(source, {"time-format="}, traitsOf(replay.wanted).declaresTables);
     FS_TRY_STATUS(checkReprocessedRows(source, rejects));
+    FS_TRY_STATUS(checkNoSinkInError(host->snapshot().stages));
     say("reprocessed the stored rows: " + std::to_string(source.recordsIn) + " applied, "
         + std::to_string(source.recordsRejected) + " rejected");
     if (progress.retried > 0 && source.recordsRejected > 0)

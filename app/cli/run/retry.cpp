@@ -1,6 +1,7 @@
 #include "app/cli/run/retry.h"
 
 #include "app/cli/commands.h"
+#include "engine/common/model/status/output_error.h"
 #include "engine/server/report/operator_report.h"
 #include "engine/server/sql/retried_tables.h"
 #include "engine/common/model/job/job_traits.h"
@@ -248,10 +249,32 @@ Result<EngineHostOptions> optionsFor(Disk& disk, const StreamSchema& stored, con
     }
     FS_TRY(EngineHostOptions options, engineOptions(words, stored));
     FS_TRY(options.edge.openLookup, storedLookupsOf(stored));
+    options.control.log = [](LogLevel level, std::string_view text) {
+        if (level == LogLevel::kWarning) say(std::string(text), Tone::kWarning);
+    };
     return options;
 }
 
 }  // namespace
+
+Result<ClusterSnapshot> commandStoppedRun(const RunWords& words, const CommandBody& command)
+{
+    PosixDisk disk;
+    FS_TRY(const StreamSchema stored, schemaOf(disk, words.data));
+    FS_TRY(EngineHostOptions options, optionsFor(disk, stored, words));
+    Batches none;
+    options.edge.doors->openInstead = [&none](const SourceRequest& request) {
+        return Result<std::unique_ptr<Source>>(std::make_unique<RetrySource>(none, request));
+    };
+    FS_TRY(const auto host, EngineHost::start(std::move(options)));
+    for (bool isSent = false; !host->waitUntilOver(std::chrono::milliseconds(20));) {
+        if (host->state() == EngineState::kStarting || std::exchange(isSent, true)) continue;
+        host->command({.actor = "ctl", .body = command});
+        host->stop();
+    }
+    FS_TRY_STATUS(host->outcome());
+    return host->snapshot();
+}
 
 Result<RetryOutcome> retryRejects(const RetryWords& words)
 {
@@ -263,9 +286,6 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
     FS_TRY(RetryOutcome outcome, collect(archive, stored, words, batches));
     if (words.dryRun || outcome.fed == 0) return outcome;
     FS_TRY(EngineHostOptions options, optionsFor(disk, stored, words.changes));
-    options.control.log = [](LogLevel level, std::string_view text) {
-        if (level == LogLevel::kWarning) say(std::string(text), Tone::kWarning);
-    };
     options.edge.doors->openInstead =
         [&](const SourceRequest& request) -> Result<std::unique_ptr<Source>> {
         if (request.resumeAt.nextOffset != archive.end())
@@ -279,6 +299,9 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
     FS_TRY_STATUS(host->outcome());
     const ClusterSnapshot last = host->snapshot();
     outcome.warnings = operatorWarnings(last);
+    for (const StageSnapshot& stage : last.stages)
+        if (stage.isInError())
+            outcome.warnings.push_back(printable(outputErrorText(stage)) + ": " + kOutputErrorAdvice);
     if (last.sink.pendingBytes > 0 || !last.sink.problem.empty())
         outcome.warnings.push_back(
             "pending outputs are kept for the next `foreshard run`: "

@@ -27,5 +27,8 @@ struct RetryOutcome {
 
 // Runs an engine until they are applied. kInvalid: the changes; kBusy: an engine runs there.
 Result<RetryOutcome> retryRejects(const RetryWords& words);
+// Runs an engine that reads no input, gives it the command, and returns its last status. Uses
+// `data`, `sinks` and `security`.
+Result<ClusterSnapshot> commandStoppedRun(const RunWords& words, const CommandBody& command);
 
 }  // namespace foreshard

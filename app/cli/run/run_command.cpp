@@ -8,6 +8,7 @@
 #include "app/cli/run/run_progress.h"
 #include "app/cli/run/run_settings.h"
 #include "app/cli/run/source_verdict.h"
+#include "engine/common/model/status/output_error.h"
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/host/run_options.h"
 #include "engine/server/host/scenario_player.h"
@@ -49,7 +50,6 @@ struct RunFlags {
     RunWords words;
     ReprocessWords change;
     std::string report;
-    std::string maxRejects;
     RejectLimit rejectLimit;
     std::string maxLate;
     RowLimit lateLimit;
@@ -328,7 +328,10 @@ int conclude(EngineHost& host, RunFlags& flags, const PredictorWatch& predictor)
     if (!outcome.ok()) return reportError(outcome.error());
     Status verdict = flags.rejectLimit.check(last.source, true);
     if (verdict.ok()) verdict = checkOperators(last, flags.lateLimit);
-    if (verdict.ok()) return 0;
+    const std::string advice = ": " + std::string(kOutputErrorAdvice);
+    for (const StageSnapshot& stage : last.stages)
+        if (stage.isInError()) say(printable(outputErrorText(stage)) + advice, Tone::kError);
+    if (verdict.ok()) return firstOutputInError(last.stages) == nullptr ? 0 : kExitRowLimit;
     say(verdict.error().message, Tone::kError);
     return kExitRowLimit;
 }
@@ -376,16 +379,15 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
 {
     takeFirstSource(flags.words);
     flags.words.security = withKeylessListen(flags.words.security, flags.words.listen);
-    FS_TRY(flags.rejectLimit, RejectLimit::parse(flags.maxRejects));
-    const bool allowsRejects = flags.maxRejects.find_first_of("123456789") != std::string::npos;
-    if (flags.words.onBadChange.empty() && allowsRejects) flags.words.onBadChange = "skip";
-    FS_TRY(flags.lateLimit, RowLimit::parse("--max-late", flags.maxLate));
+    FS_TRY(flags.rejectLimit, RejectLimit::parse(flags.words.maxRejects));
+    FS_TRY(flags.lateLimit, parseRowLimit("--max-late", flags.maxLate));
     FS_TRY_STATUS(useScenario(flags.words));
     if (flags.words.hasSql()) {
         FS_TRY(flags.words.sql, sqlTextOf(flags.words));
         flags.words.rereadsCatalog = flags.change.reprocess;
     }
     FS_TRY(EngineHostOptions options, engineOptions(flags.words));
+    options.edge.rejectLimit = {};  // a run ends instead of waiting
     flags.dialects = options.edge.schema.dialect;
     for (const NamedSource& source : options.edge.schema.sources)
         std::ranges::copy(source.options, std::back_inserter(flags.dialects));
@@ -484,9 +486,6 @@ int run(RunFlags& flags)
 // How many of them may not count.
 void addLimitOptions(CLI::App& command, RunFlags& flags)
 {
-    addOption(command, "--max-rejects N|P%", flags.maxRejects,
-              "stop with exit code 1 when more rows than this are rejected; by default a run "
-              "continues, and fails at the end above 50%");
     addOption(command, "--max-late N|P%", flags.maxLate,
               "exit with code 1 at the end if an operator had more late records than this; by "
               "default they are only reported");

@@ -1,7 +1,7 @@
 #include "app/cli/run/source_verdict.h"
 
 #include "app/cli/commands.h"
-#include "engine/connectors/format/field_values.h"
+#include "engine/server/host/run_options.h"
 
 #include <algorithm>
 
@@ -58,33 +58,15 @@ std::string settingName(std::string flag, bool sql)
 
 }  // namespace
 
-Result<RowLimit> RowLimit::parse(const std::string& flag, const std::string& text)
-{
-    RowLimit limit{text};
-    const bool share = limit.isShare();
-    limit.most = parseNumber(text.substr(0, text.size() - (share ? 1 : 0))).value_or(-1);
-    if (text.empty() || (limit.most >= 0 && (!share || limit.most <= 100))) return limit;
-    return Error{
-        Errc::kInvalid,
-        flag + " " + text + ": invalid value: use a number of rows, or a percentage such as 1%"};
-}
-
-bool RowLimit::isPassed(std::uint64_t rows, std::uint64_t of) const
-{
-    const double allowed = isShare() ? most * static_cast<double>(of) / 100 : most;
-    return given() && static_cast<double>(rows) > allowed;
-}
-
 Result<RejectLimit> RejectLimit::parse(const std::string& text)
 {
     RejectLimit limit;
-    FS_TRY(limit.limit_, RowLimit::parse("--max-rejects", text));
+    FS_TRY(limit.limit_, parseRowLimit("--max-rejects", text));
     return limit;
 }
 
 Status RejectLimit::check(const SourceSnapshot& source, bool end)
 {
-    constexpr std::uint64_t kTellingRows = 1000;
     if (!limit_.given()) return end && mostRejected(source) ? mostRejectedError(source) : Status{};
     // Rejected rows are counted when they are read, the others once they are durable.
     const Offset read =
@@ -93,8 +75,8 @@ Status RejectLimit::check(const SourceSnapshot& source, bool end)
     const std::uint64_t rows =
         end ? source.recordsRejected + source.recordsIn + source.recordsFiltered
             : read - source.startOffset;
-    if (verdict_.ok() && limit_.isPassed(source.recordsRejected, rows)
-        && (end || !limit_.isShare() || rows >= kTellingRows))
+    if (verdict_.ok() && (end ? limit_.isPassed(source.recordsRejected, rows)
+                              : limit_.isPassedSoFar(source.recordsRejected, rows)))
         verdict_ =
             Error{Errc::kIo,
                   std::to_string(source.recordsRejected) + " of " + std::to_string(rows)

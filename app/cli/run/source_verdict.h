@@ -1,24 +1,12 @@
 #pragma once
 // What a run says of its source at the end, and how many rows that do not count are too many.
 #include "engine/common/base/result.h"
+#include "engine/common/model/row_limit.h"
 #include "engine/common/model/status/snapshot.h"
 
 #include <optional>
 
 namespace foreshard {
-
-// So many rows, or such a share of all.
-struct RowLimit {
-    // "100", "2.5%"; empty: not given. kInvalid names `flag`.
-    static Result<RowLimit> parse(const std::string& flag, const std::string& text);
-
-    bool given() const { return !text.empty(); }
-    bool isShare() const { return text.ends_with('%'); }
-    bool isPassed(std::uint64_t rows, std::uint64_t of) const;
-
-    std::string text;
-    double most = 0;
-};
 
 class RejectLimit {
 public:

@@ -3,6 +3,7 @@
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/overview/drill_driver.h"
 #include "engine/cluster/overview/overview_service.h"
+#include "engine/common/model/status/output_error.h"
 #include "engine/common/wire/varint.h"
 
 #include <cmath>
@@ -200,6 +201,9 @@ void describePartitions(const ClusterSnapshot& status, CatalogEntry& entry)
     entry.lagMs = static_cast<std::uint64_t>(std::max<std::int64_t>(status.flow.lagMs, 0));
     for (const std::string& problem : {status.source.problem, status.sink.problem})
         if (entry.problem.empty()) entry.problem = problem;
+    if (const StageSnapshot* const failed = firstOutputInError(status.stages);
+        failed != nullptr && entry.problem.empty())
+        entry.problem = outputErrorText("it", failed->figures.failure, failed->figures.failedRows);
 }
 
 void JobMachine::resign()

@@ -67,6 +67,7 @@ public:
     Routes operator()(const CheckpointCommand& command) const { return ofShard(command); }
     Routes operator()(const RestoreCommand& command) const { return ofShard(command); }
     Routes operator()(const PolicyCommand& command) const { return toAll(command); }
+    Routes operator()(const SetAsideCommand& command) const { return toAll(command); }
     Routes operator()(const RescaleCommand& command) const { return toAll(command); }
     Routes operator()(SavepointCommand command) const
     {

@@ -64,6 +64,8 @@ enum class Mutant : std::uint8_t {
     kPlanAvoidableLoss,         // the planner takes a partial method before a complete one
     kRestoreWithoutRewind,      // a restored job takes its new outputs for written ones
     kKeepPartialIndex,          // a key's second row in a small table meets only unmatched facts
+    kHideFailure,               // the readers of an output are not shown its failures
+    kReleaseInError,            // the shards without a failure go on writing to the sink
     kRaftLeadsForEver,          // a leader that no majority answers goes on leading
     kRaftCountsOldTerm,         // an entry of an older term is committed by counting
     kRaftReadsUnasked,          // a leader answers a read without asking whether it still leads
@@ -88,7 +90,7 @@ struct MutantName {
     std::string_view name;
 };
 
-inline constexpr std::array<MutantName, 46> kMutantNames{{
+inline constexpr std::array<MutantName, 48> kMutantNames{{
     {Mutant::kSkipFsync, "skip-fsync"},
     {Mutant::kTruncateEarly, "truncate-early"},
     {Mutant::kApplyTwice, "apply-twice"},
@@ -135,6 +137,8 @@ inline constexpr std::array<MutantName, 46> kMutantNames{{
     {Mutant::kPlanAvoidableLoss, "plan-avoidable-loss"},
     {Mutant::kRestoreWithoutRewind, "restore-without-rewind"},
     {Mutant::kKeepPartialIndex, "keep-partial-index"},
+    {Mutant::kHideFailure, "hide-failure"},
+    {Mutant::kReleaseInError, "release-in-error"},
 }};
 
 // In the control log's replication: found by the scripts and seeds of

@@ -197,6 +197,10 @@ struct HistoryCommand {
 struct BalanceCommand {
     BalanceMode mode = BalanceMode::kPropose;
 };
+// The outputs continue without the rows that have put them in error.
+struct SetAsideCommand {
+    std::string output = {};  // empty: all
+};
 struct StopCommand {};  // checkpoint, close
 
 using CommandAlternatives =
@@ -209,7 +213,7 @@ using CommandAlternatives =
                  HistoryCommand, TransferLeaderCommand, InviteMachineCommand, RemoveMachineCommand,
                  TailCommand, SavepointCommand, MovePartitionCommand, ResultsCommand,
                  ClusterPlanCommand, ManageJobCommand, JobVersionsCommand, MachineLogCommand,
-                 InvitationCommand, TestAlertCommand>;
+                 InvitationCommand, TestAlertCommand, SetAsideCommand>;
 using CommandBody = LargeVariant<CommandAlternatives>;
 
 struct Command {

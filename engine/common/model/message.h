@@ -45,6 +45,7 @@ struct Applied : Tenure {
     std::int64_t wakeMs = kNeverMs;  // the earliest stream time that a key waits for, behind n
     FrameNo outputN = 0;             // the newest frame up to n that had outputs for the edge
     FrameNo sinkN = 0;               // the same for a sink that commits by rounds
+    bool hasFailures = false;        // the shard is an output's, and has an open failure after n
 };
 // control -> edge: the table or its changes (route_changes.h). The newest version wins.
 struct RouteTable {

@@ -167,6 +167,9 @@ struct StageFigures {
   deferred @15 :UInt64;
   applied @16 :UInt64;
   nextTimerMs @17 :Int64 = 9223372036854775807;
+  failure @18 :Text;
+  failedRows @19 :UInt64;
+  setAsideRows @20 :UInt64;
 }
 
 struct EdgeStageReport {
@@ -424,6 +427,7 @@ struct Command $message {
     machineLog @46 :MachineLogCommand;
     invitation @47 :InvitationCommand;
     testAlert @48 :Void $alternative("TestAlertCommand");
+    setAside @51 :SetAsideCommand;
   }
   protocol @29 :UInt32 = 1;
   partition @41 :UInt32 = 4294967295;
@@ -457,6 +461,10 @@ struct MemberCommand {
   member @1 :UInt32 $shown;
 }
 
+struct SetAsideCommand {
+  output @0 :Text;
+}
+
 struct BalanceCommand {
   mode @0 :Text $shown;
 }
@@ -482,6 +490,7 @@ struct Applied $message {
   wakeMs @4 :Int64;
   outputN @5 :UInt64;
   sinkN @6 :UInt64;
+  hasFailures @7 :Bool;
 }
 
 struct RouteTable $message {

@@ -52,6 +52,7 @@ bool maySayToEdge(std::string_view from, WireType type)
         case WireType::kRetain:
         case WireType::kHoldFrames:
         case WireType::kRecordCosts:
+        case WireType::kCommand:  // only SetAsideCommand
         case WireType::kStop:
             return from == "control";
         case WireType::kSubscribe:

@@ -61,6 +61,7 @@ void reportProblem(const SourceSnapshot& before, const SourceSnapshot& now, Effe
         case ProblemCode::kCheckpointsInvalid:
         case ProblemCode::kSinkUnreachable:
         case ProblemCode::kSinkFailing:
+        case ProblemCode::kTooManyRejects:
             break;
     }
     report(EventCode::kSourceProblem, EventCode::kSourceResumed,

@@ -111,6 +111,9 @@ void StageMeter::tick(Instant now, Effects& effects)
             stage.watermarkMs = before.watermarkMs;
             figures.stateEntries = before.figures.stateEntries;
             figures.stateBytes = before.figures.stateBytes;
+            figures.failure = before.figures.failure;
+            figures.failedRows = before.figures.failedRows;
+            figures.setAsideRows = before.figures.setAsideRows;
         }
         // Counts that a start restores from checkpoints are not part of any rate.
         if (all[i].complete || !marks_[i].empty())

@@ -35,6 +35,9 @@ Status passToStages(StageDriver& stages, Message& message)
     if (auto* batch = std::get_if<OutputBatch>(&message)) return stages.onOutput(std::move(*batch));
     if (const auto* applied = std::get_if<Applied>(&message)) stages.onApplied(*applied);
     if (const auto* truncate = std::get_if<Truncate>(&message)) stages.onTruncate(*truncate);
+    if (const auto* command = std::get_if<Command>(&message))
+        if (const auto* setAside = std::get_if<SetAsideCommand>(&command->body))
+            stages.setAside(setAside->output);
     // The node has ignored any confirmation that came in another epoch.
     if (const auto* subscribe = std::get_if<Subscribe>(&message)) stages.confirm(subscribe->shard);
     return {};

@@ -1,6 +1,7 @@
 #pragma once
 // What an edge is told at its start.
 #include "engine/common/base/partition_share.h"
+#include "engine/common/model/row_limit.h"
 #include "engine/storage/box/box_store.h"
 #include "engine/common/model/rows/output.h"
 #include "engine/common/model/rows/record.h"
@@ -68,6 +69,8 @@ struct EdgeOptions {
     // Opens the lookup tables of a pipeline (sql::OpenLookup); may be empty.
     std::function<Result<std::shared_ptr<sql::LookupTable>>(const sql::LookupStep&)> openLookup =
         {};
+    bool hasSinks = false;
+    RowLimit rejectLimit = {};  // the source is not read while more rows have been rejected
     bool skipsBadChanges = false;  // that a changelog table cannot apply
     // Of a partitioned job.
     PartitionShare partition = {};

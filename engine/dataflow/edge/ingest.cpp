@@ -1,6 +1,7 @@
 #include "engine/dataflow/edge/ingest.h"
 
 #include "engine/common/base/crash_point.h"
+#include "engine/dataflow/edge/reject_limit.h"
 #include "engine/dataflow/edge/shuffle/shuffle_cursor.h"
 #include "engine/dataflow/edge/shuffle/shuffled_source.h"
 #include "engine/common/model/job/job.h"
@@ -238,7 +239,7 @@ void Ingest::goOn()
                           reading_.holds,
                           reading_.keepsUp && !onlyStages,
                           batchesInFlight() + blocks,
-                          overflows ? UINT64_MAX : backlog};
+                          overflows || !rejectProblemOf(options_, notes_, stages_.get()).empty() ? UINT64_MAX : backlog};
     switch (ReadGate(options_.backlogBytesMax).next(state, [this] { return spaceIsLow(); })) {
         case ReadStep::kRest:
             return;
@@ -519,6 +520,10 @@ void Ingest::closeTick(Nanos span, EdgeReport& report)
     // Time that closes no window needs no batch.
     if (batchesInFlight() == 0) report.source.streamTimeMs = reading_.clocks.leastMs();
     if (stages_) stages_->closeTick(report);
+    if (std::string problem = rejectProblemOf(options_, notes_, stages_.get()); !problem.empty()) {
+        report.source.problemCode = ProblemCode::kTooManyRejects;
+        report.source.problem = std::move(problem);
+    }
 }
 
 }  // namespace foreshard

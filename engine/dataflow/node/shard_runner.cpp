@@ -101,7 +101,8 @@ void sendApplied(NodeContext& context, const Tenure& tenure, FrameNo n, KeyedSta
                  const ShardOutputs& outputs)
 {
     context.send("edge", Applied{tenure, context.node, n, nextTimerMs(state),
-                                 outputs.newestForEdge(), outputs.newestInRounds()});
+                                 outputs.newestForEdge(), outputs.newestInRounds(),
+                                 context.job.hasOpenFailures(state, outputs.stage())});
     crashPoint("applied.sent");
 }
 

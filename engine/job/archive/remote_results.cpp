@@ -2,6 +2,7 @@
 
 #include "engine/common/wire/output_codec.h"
 #include "engine/common/wire/varint.h"
+#include "engine/job/archive/view_health.h"
 #include "engine/query/pipeline/plan_codec.h"
 
 namespace foreshard {
@@ -14,6 +15,8 @@ enum LayoutForm : std::uint8_t {
     kViewLayout,
     kPostgresViewLayout
 };
+// Added to the form if the number of skipped rows follows it.
+constexpr std::uint64_t kHasSkippedRows = 16;
 
 LayoutForm layoutFormOf(const CompiledJob& job, const JobResult& result)
 {
@@ -53,14 +56,16 @@ const OperatorPlan* rankingOf(const JobResult& result)
     return ranks ? result.top : nullptr;
 }
 
-void appendLayout(Bytes& out, const CompiledJob& job, const JobResult& result)
+void appendLayout(Bytes& out, const CompiledJob& job, const JobResult& result,
+                  std::uint64_t skippedRows)
 {
     appendNames(out, job.description().viewNames());
     appendNames(out, result.keyColumns);
     appendNames(out, result.columns);
     appendVarint(out, result.timed ? 1 : 0);
     const LayoutForm form = layoutFormOf(job, result);
-    appendVarint(out, form);
+    appendVarint(out, form + (skippedRows > 0 ? kHasSkippedRows : 0));
+    if (skippedRows > 0) appendVarint(out, skippedRows);
     for (std::size_t i = 0; result.view != nullptr && i < result.columns.size(); ++i) {
         if (form == kPostgresViewLayout) {
             appendPiece(out, sql::encodeType(result.view->columns.at(i).type));
@@ -119,8 +124,9 @@ Result<Bytes> readResultPart(Disk& disk, const DataDirectory& data, const Result
     FS_TRY(const std::size_t index, job.findResult(command.name));
     const JobResult& result = job.results()[index];
     FS_TRY(const ResultTable table, readResults(disk, data, job, queryOf(command, result)));
+    FS_TRY_STATUS(checkHealth(table));
     Bytes part;
-    appendLayout(part, job, result);
+    appendLayout(part, job, result, table.health().skippedRows);
     appendVarint(part, table.operators().size());
     for (const OperatorSnapshot& one : table.operators()) {
         appendPiece(part, one.name);
@@ -144,13 +150,15 @@ Result<Bytes> readResultPart(Disk& disk, const DataDirectory& data, const Result
     return part;
 }
 
-void RemoteResults::takeLayout(NumberReader& reader)
+void RemoteResults::takeLayout(NumberReader& reader, sql::OutputHealth& health)
 {
     viewNames_ = takeNames(reader);
     result_.keyColumns = takeNames(reader);
     result_.columns = takeNames(reader);
     result_.timed = takeVarint(reader) != 0;
-    const std::uint64_t form = takeVarint(reader);
+    const std::uint64_t marks = takeVarint(reader);
+    if (marks >= kHasSkippedRows) health.skippedRows += takeVarint(reader);
+    const std::uint64_t form = marks % kHasSkippedRows;
     if (form == kPostgresViewLayout) dialect_ = sql::SqlDialect::kPostgres;
     result_.view = form != kOperatorLayout ? &view_ : nullptr;
     view_.columns.clear();
@@ -180,7 +188,7 @@ Result<ResultTable> RemoteResults::merge(BytesView parts, const ResultsCommand& 
     NumberReader reader(parts);
     std::size_t count = 0;
     for (; reader.ok() && !reader.rest().empty(); ++count) {
-        takeLayout(reader);
+        takeLayout(reader, content.health);
         takeOperators(reader, content.operators);
         for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left) {
             const BytesView key = takePiece(reader);

@@ -24,7 +24,7 @@ public:
     sql::SqlDialect dialect() const { return dialect_; }
 
 private:
-    void takeLayout(NumberReader& reader);
+    void takeLayout(NumberReader& reader, sql::OutputHealth& health);
 
     JobResult result_;
     sql::Output view_;

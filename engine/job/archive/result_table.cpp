@@ -47,6 +47,7 @@ void ResultTable::append(const ResultTable& other)
     }
     for (std::size_t i = 0; i < content_.operators.size(); ++i)
         content_.operators[i].figures.add(other.content_.operators[i].figures);
+    content_.health.add(other.content_.health);
 }
 
 void ResultTable::sortByKey()

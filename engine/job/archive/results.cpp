@@ -7,6 +7,7 @@
 #include "engine/job/archive/replay/shard_replay.h"
 #include "engine/job/archive/replay/stage_replay.h"
 #include "engine/job/archive/table_builder.h"
+#include "engine/job/archive/view_health.h"
 #include "engine/query/compiled/record_applier.h"
 #include "engine/storage/control_log/single_control_log.h"
 #include "engine/common/wire/record_codec.h"
@@ -483,7 +484,13 @@ Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
         FS_TRY(request.streamTimeMs, streamTimeAt(archive, request.to()));
         request.streamTimeMs = std::max(request.streamTimeMs, query.streamTimeMs);
     }
-    return QueryRun(request, archive, known, watch, request.result().stage).run();
+    const auto runOf = [&](std::uint32_t stage, const WorkWatch& work) {
+        return QueryRun(request, archive, known, work, stage);
+    };
+    FS_TRY(ResultTable table, runOf(request.result().stage, watch).run());
+    const auto stateOf = [&](std::uint32_t stage) { return runOf(stage, {}).unitedState(); };
+    if (table.isView()) FS_TRY_STATUS(countToleratedRows(job, request.result(), archive, stateOf, table.health()));
+    return table;
 }
 
 }  // namespace

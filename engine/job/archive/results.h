@@ -51,6 +51,9 @@ public:
     void keepKey(BytesView key);
     // Reduces the rows to the top list, if the operator has one. REQUIRES: sorted by key.
     void keepTop();
+    // Of a view. A table that is in error has no rows.
+    sql::OutputHealth& health() { return content_.health; }
+    const sql::OutputHealth& health() const { return content_.health; }
     // Of all operators of the stream.
     const std::vector<OperatorSnapshot>& operators() const { return content_.operators; }
 

@@ -31,6 +31,7 @@ EdgeOptions EngineParts::edgeOptions() const
     EdgeOptions edge = options_.edge;
     edge.dataDirectory = options_.control.dataDirectory;
     edge.boxes.boxes = options_.control.boxes;
+    edge.hasSinks = options_.node.outputs.on;
     return edge;
 }
 

@@ -1,5 +1,6 @@
 #include "engine/job/edit/backlog.h"
 
+#include "engine/common/wire/stage_mark.h"
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/source/files/file_set_source.h"
 #include "engine/connectors/source/row_origins.h"
@@ -101,9 +102,13 @@ Status Backlog::append(CutBlock block, std::int64_t beforeMs)
         header.firstOffset = header.lastOffset = at_.position.nextOffset - 1;
         header.wallMs = at_.nowMs;
         header.timers = kBacklogTimers;
-        if (holds_[stageOf_.at(header.shard)])
+        const std::size_t stage = stageOf_.at(header.shard);
+        bool& hasFailures = at_.progress.rounds.hasFailures;
+        hasFailures = hasFailures || isFailureFrame(frame.unsealed.records());
+        const std::optional<std::size_t> output = at_.edit.plan.stages[stage].output;
+        if (holds_[stage] || (hasFailures && output && at_.edit.plan.outputs[*output].isConsistent))
             sql::setOutputMode(header, sql::OutputMode::kHoldBack);
-        header.eventTimeMs = at_.progress.stages[stageOf_.at(header.shard)].watermarkMs;
+        header.eventTimeMs = at_.progress.stages[stage].watermarkMs;
         frame.unsealed.setWatermark(header.eventTimeMs);
         frames.push_back({header, Bytes(frame.unsealed.records())});
     }

@@ -2,6 +2,7 @@
 
 #include "engine/common/base/mutant.h"
 #include "engine/common/model/job/job.h"
+#include "engine/common/model/status/output_error.h"
 #include "engine/common/wire/codec.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/database_changes.h"
@@ -20,6 +21,7 @@
 #include "engine/job/generation/generation.h"
 #include "engine/job/generation/state_division.h"
 #include "engine/query/compiled/compiled_job.h"
+#include "engine/query/pipeline/failure_paths.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/stage/stage_tags.h"
 #include "engine/storage/checkpoint/checkpoint_object.h"
@@ -325,6 +327,13 @@ private:
     {
         const StageEdit& stage = edit_.stages[index];
         const std::size_t old = stage.kept.value_or(stage.copied.value_or(0));
+        FS_TRY(const StageProgress logged,
+               decodeProgress(saved_.position().stageProgress, edit_.storedPlan.stages.size()));
+        if (logged.rounds.hasFailures && sql::mayReceiveFailures(edit_.storedPlan, old))
+            return Error{Errc::kBusy, "a new output cannot start from the state of stage "
+                                          + edit_.storedPlan.stages[old].name
+                                          + ": an output of the job is in error"}
+                .withAdvice(std::string(kOutputErrorAdvice) + ", or use --reprocess");
         std::vector<ShardAssignment> shards = head_.shards;
         std::erase_if(shards, [index](const auto& one) { return one.stage != index + 1; });
         sql::Plan alone;

@@ -71,10 +71,12 @@ public:
             const auto now = indexOfName(wanted.sources, table.name);
             return input.isSeed
                    || (now && sameTables.contains(table.name)
+                       && table.skipsRejected == wanted.sources[*now].skipsRejected
                        && canStillRead(input, table, wanted.sources[*now]));
         };
         for (const Stage& stage : stored.stages)
-            isValid_.push_back(std::ranges::all_of(stage.inputs, isValid));
+            isValid_.push_back(stored.onError == wanted.onError
+                               && std::ranges::all_of(stage.inputs, isValid));
         for (const Plan* const plan : {&stored, &stored, &wanted})
             candidates_.insert(candidates_.end(), plan->stages.begin(), plan->stages.end());
         for (std::size_t i = 0; i < firstWanted_; ++i)

@@ -1,6 +1,7 @@
 #include "engine/job/generation/state_division.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/status/output_error.h"
 #include "engine/query/pipeline/operators/idle_keys.h"
 #include "engine/query/pipeline/operators/joins/fact_log.h"
 #include "engine/query/pipeline/stage/expiry_queues.h"
@@ -171,6 +172,12 @@ Status StateDivision::addEntry(std::size_t partition, std::size_t stage, BytesVi
 {
     const std::uint8_t tag = sql::tagOfKey(key);
     if (tag == sql::kExpiryQueueTag || tag == sql::kExpiryQueueTag + 1) return {};
+    if (tag > sql::kFailureHeadTag) return {};
+    // Only the number of the rows that were set aside is kept.
+    if (tag == sql::kFailureHeadTag) {
+        viewCopies_[0][withSlot(key, slotsOf(after_, stage).first)] += wordOf(value);
+        return {};
+    }
     if (tag > sql::kViewTag && tag != sql::kExpiryTag)
         return Error{Errc::kBusy, "the job was saved during a large output"}.withAdvice(
             "let it catch up, and save it again");
@@ -209,6 +216,10 @@ Status StateDivision::add(std::size_t partition, std::uint32_t stage, const Keye
     addWaiting(original, state);
     Status status;
     state.forEach([&](BytesView key, const KeyStateView& value) {
+        if (sql::tagOfKey(key) == sql::kFailureHeadTag && !value.rest.empty())
+            status =
+                Error{Errc::kBusy, "the job was saved while an output was in error"}.withAdvice(
+                    kOutputErrorAdvice);
         if (!status.ok() || state.keyed().isSpent(value)) return;
         // A stage that only sends has no entries, except those of a large output.
         FS_CHECK(original < keys_.size() || sql::tagOfKey(key) > sql::kViewTag);
@@ -228,7 +239,8 @@ Status StateDivision::addOperatorState(std::size_t stage, const KeyedState& stat
     addWaiting(stage, state);
     Status status;
     state.forEach([&](BytesView key, const KeyStateView& value) {
-        if (status.ok() && !state.keyed().isSpent(value) && sql::tagOfKey(key) != sql::kViewTag)
+        if (status.ok() && !state.keyed().isSpent(value) && sql::tagOfKey(key) != sql::kViewTag
+            && sql::tagOfKey(key) < sql::kFailureHeadTag)
             status = addEntry(0, stage, key, value);
     });
     return status;

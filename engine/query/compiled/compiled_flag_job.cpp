@@ -56,7 +56,7 @@ public:
         return std::make_unique<RecordApplier>(spec, costs);
     }
 
-    void reportFigures(const KeyedState& state, std::uint32_t /*stage*/,
+    void reportFigures(KeyedState& state, std::uint32_t /*stage*/,
                        NodeShardReport& report) const override
     {
         report.operators = state.figures();

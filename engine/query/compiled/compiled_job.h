@@ -57,8 +57,13 @@ public:
     // The job and both arguments must outlive the applier.
     virtual std::unique_ptr<FrameApplier> makeApplier(const OperatorSpec& spec,
                                                       CostMeter& costs) const = 0;
-    virtual void reportFigures(const KeyedState& state, std::uint32_t stage,
+    virtual void reportFigures(KeyedState& state, std::uint32_t stage,
                                NodeShardReport& report) const = 0;
+    // Applied::hasFailures.
+    virtual bool hasOpenFailures(KeyedState& /*state*/, std::uint32_t /*stage*/) const
+    {
+        return false;
+    }
     // Applies a stored frame with its timers, and returns the same output as the node did.
     virtual Result<PackedOutput> replayFrame(KeyedState& state, std::uint32_t stage,
                                              const Frame& frame, const DeadOffsets& dead) const = 0;

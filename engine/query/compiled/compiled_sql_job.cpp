@@ -17,6 +17,7 @@
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/pipeline/table/sql_words.h"
+#include "engine/query/state/state_spill.h"
 
 namespace foreshard {
 namespace {
@@ -32,6 +33,10 @@ void dropRowsOfSlots(sql::StageFrame& frame, const KeyFilter& gone)
         });
         input = input.select(kept);
     }
+    std::erase_if(frame.failures, [&](const sql::Failure& failure) {
+        sql::beginKey(key, failure.slot, 0);
+        return failure.kind != sql::Failure::Kind::kSetAside && gone(key);
+    });
 }
 
 // 0 if no stage writes this output.
@@ -71,10 +76,20 @@ public:
         return std::make_unique<StageApplier>(*plan_, spec, costs);
     }
 
-    void reportFigures(const KeyedState& state, std::uint32_t stage,
+    void reportFigures(KeyedState& state, std::uint32_t stage,
                        NodeShardReport& report) const override
     {
-        if (stage > 0) report.stage = sql::stageFiguresOf(state);
+        if (stage == 0) return;
+        report.stage = sql::stageFiguresOf(state);
+        const sql::OutputHealth health = askLedger(state, stage, &sql::FailureLedger::health, {});
+        report.stage.failure = health.failure;
+        report.stage.failedRows = health.failedRows;
+        report.stage.setAsideRows = health.skippedRows;
+    }
+
+    bool hasOpenFailures(KeyedState& state, std::uint32_t stage) const override
+    {
+        return stage > 0 && askLedger(state, stage, &sql::FailureLedger::hasOpen, true);
     }
 
     Result<PackedOutput> replayFrame(KeyedState& state, std::uint32_t stage, const Frame& frame,
@@ -84,7 +99,7 @@ public:
         const sql::CompiledStage& compiled = plan_->compiled(stage);
         sql::StageFrame input;
         FS_TRY_STATUS(sql::decodeStageFrame(frame.records, compiled.stage(), input));
-        return packStageOutput(compiled, compiled.run(state, std::move(input), frame.header).rows);
+        return packStageOutput(compiled, compiled.run(state, std::move(input), frame.header));
     }
 
     Status replayState(KeyedState& state, std::uint32_t stage, const Frame& frame,
@@ -116,7 +131,7 @@ public:
     {
         FrameHeader header = last;
         header.timers |= sql::kAllTimers;
-        for (bool releases = sql::outputModeOf(header) == sql::OutputMode::kRelease;
+        for (bool releases = sql::endsRound(header);
              releases || EntryStore(state).nextDue(header.eventTimeMs) != nullptr; releases = false)
             plan_->compiled(stage).run(state, {{}, kNoTime, header.eventTimeMs}, header);
     }
@@ -124,7 +139,8 @@ public:
     bool holdsChanges(KeyedState& state) const override
     {
         EntryStore entries(state);
-        return !sql::HeldChanges(entries, false).isEmpty();
+        return !sql::HeldChanges(entries, false).isEmpty()
+               || (plan_->plan().failsOnErrors() && sql::FailureLedger(entries).hasUnpublished());
     }
 
     Status closeOpenWindows(KeyedState& state, std::uint32_t stage,
@@ -223,12 +239,31 @@ public:
                     {both.substr(0, keyBytes), {nullptr, both.substr(keyBytes)}});
             }
         };
-        for (; !states.empty(); states.pop_back())
-            plan_->compiled(results_[index].stage).readView(*states.back(), add);
+        const std::uint32_t stage = results_[index].stage;
+        for (const std::unique_ptr<KeyedState>& state : states) {
+            content.health.add(askLedger(*state, stage, &sql::FailureLedger::health, {}));
+            content.health.skippedRows += state->finalRows().stageCounts().valueErrors;
+        }
+        for (; !states.empty() && !content.health.isInError(); states.pop_back())
+            plan_->compiled(stage).readView(*states.back(), add);
         return content;
     }
 
 private:
+    // The node notices an unreadable state by itself.
+    template <class Answer>
+    Answer askLedger(KeyedState& state, std::uint32_t stage,
+                     Answer (sql::FailureLedger::*ask)() const, Answer ifUnreadable) const
+    {
+        if (!plan_->plan().failsOnErrors() || plan_->compiled(stage).output() == nullptr) return {};
+        try {
+            EntryStore entries(state);
+            return (sql::FailureLedger(entries).*ask)();
+        } catch (const StateUnreadable&) {
+            return ifUnreadable;
+        }
+    }
+
     std::unique_ptr<sql::CompiledPlan> plan_;
     JobDescription description_;
     std::vector<JobResult> results_;

@@ -2,6 +2,7 @@
 // The tables that `foreshard results` can read from a job: one for each operator or view.
 #include "engine/common/base/byte_arena.h"
 #include "engine/common/model/job/job.h"
+#include "engine/query/pipeline/failure.h"
 #include "engine/query/state/keyed_state.h"
 
 namespace foreshard {
@@ -35,6 +36,7 @@ struct ResultContent {
     std::vector<MergedKeys::Row> rows;  // without a fixed part, the rest is packed cells
     bool sorted = false;
     std::vector<OperatorSnapshot> operators;  // all of the job's, with the figures of the states
+    sql::OutputHealth health;                 // of a view
 };
 
 }  // namespace foreshard

@@ -44,7 +44,7 @@ FrameApplier::Done StageApplier::applyToStage(const SharedFrame& frame, const Sh
         for (const sql::RowClass& one : sql::classifyRows(shard.stage, i, input.inputs[i]))
             costs_.add(one.id(), one.rows);
     const auto outcome = stage.run(shard.state, std::move(input), frame.header);
-    if (shard.rows != nullptr) shard.rows->set(packStageOutput(stage, outcome.rows));
+    if (shard.rows != nullptr) shard.rows->set(packStageOutput(stage, outcome));
     const auto rows = static_cast<std::uint32_t>(outcome.rowsIn);
     latencyWeight_ = receiverOf(stage) == OutputRoute::To::kEdge ? 0 : rows;
     return {rows, spec_.declaredCost(RecordView{}) * rows, outcome.timersFired};
@@ -56,12 +56,20 @@ OutputRoute::To receiverOf(const sql::CompiledStage& stage)
     return sql::goesToSink(*stage.output()) ? OutputRoute::To::kSink : OutputRoute::To::kNowhere;
 }
 
-PackedOutput packStageOutput(const sql::CompiledStage& stage, const sql::RowBatch& rows)
+PackedOutput packStageOutput(const sql::CompiledStage& stage,
+                             const sql::CompiledStage::Outcome& outcome)
 {
+    const sql::RowBatch& rows = outcome.rows;
+    const sql::Failures& failures = outcome.values.failures;
     const OutputRoute::To to = receiverOf(stage);
-    const auto count = static_cast<std::uint32_t>(rows.size());
+    const auto count = static_cast<std::uint32_t>(rows.size() + failures.size());
     if (to == OutputRoute::To::kNowhere || count == 0) return {};
-    if (to == OutputRoute::To::kEdge) return {count, sql::encodeBatch(rows)};
+    if (to == OutputRoute::To::kEdge) {
+        Bytes packed = sql::encodeBatch(rows);
+        sql::appendFailures(packed, failures);
+        return {count, std::move(packed)};
+    }
+    FS_CHECK(failures.empty());
     OutputPacker packer;
     sql::packSinkRows(*stage.output(), rows, packer);
     return {count, packer.take()};

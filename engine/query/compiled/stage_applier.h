@@ -32,6 +32,7 @@ private:
 
 OutputRoute::To receiverOf(const sql::CompiledStage& stage);
 // Encodes the rows that a stage has emitted in the format of their receiver.
-PackedOutput packStageOutput(const sql::CompiledStage& stage, const sql::RowBatch& rows);
+PackedOutput packStageOutput(const sql::CompiledStage& stage,
+                             const sql::CompiledStage::Outcome& outcome);
 
 }  // namespace foreshard

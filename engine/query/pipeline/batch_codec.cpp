@@ -217,11 +217,14 @@ Status decodeBatch(BytesView& bytes, RowBatch& out)
     return {};
 }
 
-Status decodeOutput(BytesView packed, std::uint32_t rows, RowBatch& out)
+std::uint32_t rowsOfOutput(BytesView packed) { return NumberReader(packed).take<std::uint32_t>(); }
+
+Status decodeOutput(BytesView packed, std::uint32_t count, RowBatch& out, Failures& failures)
 {
-    if (rows > kOutputRowsMax || NumberReader(packed).take<std::uint32_t>() != rows)
-        return damagedBatch();
+    const std::uint32_t rows = rowsOfOutput(packed);
+    if (rows > std::min(count, kOutputRowsMax)) return damagedBatch();
     FS_TRY_STATUS(decodeBatch(packed, out));
+    FS_TRY_STATUS(takeFailures(packed, count - rows, failures));
     return packed.empty() ? Status{} : damagedBatch();
 }
 

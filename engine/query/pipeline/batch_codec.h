@@ -1,6 +1,7 @@
 #pragma once
 // The columnar encoding of rows that travel between stages; FORMAT.md gives the bytes.
 #include "engine/common/base/result.h"
+#include "engine/query/pipeline/failure.h"
 #include "engine/query/pipeline/row_batch.h"
 
 namespace foreshard::sql {
@@ -43,7 +44,10 @@ Status decodeBatch(BytesView& bytes, RowBatch& out);
 
 // A stage emits fewer rows for one frame, because OverflowQueue limits their size.
 inline constexpr std::uint32_t kOutputRowsMax = 1U << 20U;
-// Appends the output of one frame, which is one batch of `rows` rows. kCorrupt.
-Status decodeOutput(BytesView packed, std::uint32_t rows, RowBatch& out);
+// The output of one frame is a batch, followed by its failures. `count` is the number of both.
+// Appends them. kCorrupt.
+Status decodeOutput(BytesView packed, std::uint32_t count, RowBatch& out, Failures& failures);
+// Without the failures.
+std::uint32_t rowsOfOutput(BytesView packed);
 
 }  // namespace foreshard::sql

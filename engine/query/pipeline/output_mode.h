@@ -8,7 +8,8 @@ namespace foreshard::sql {
 enum class OutputMode : std::uint8_t {
     kDirect = 0,    // emits them
     kHoldBack = 1,  // keeps them in the state
-    kRelease = 2    // emits the net effect of these and all held changes, unless work is left
+    kRelease = 2,   // emits the net effect of these and all held changes, unless work is left
+    kWithhold = 3   // ends a round in which the output is in error, and keeps the changes
 };
 
 inline constexpr unsigned kOutputModeShift = 30;
@@ -18,8 +19,12 @@ inline std::uint32_t timerLimitOf(const FrameHeader& header) { return header.tim
 
 inline OutputMode outputModeOf(const FrameHeader& header)
 {
-    const auto mode = static_cast<OutputMode>(header.timers >> kOutputModeShift);
-    return mode <= OutputMode::kRelease ? mode : OutputMode::kDirect;
+    return static_cast<OutputMode>(header.timers >> kOutputModeShift);
+}
+
+inline bool endsRound(const FrameHeader& header)
+{
+    return outputModeOf(header) >= OutputMode::kRelease;
 }
 
 inline void setOutputMode(FrameHeader& header, OutputMode mode)

@@ -186,9 +186,10 @@ struct SourceTable {
     bool readsConnectJson = false;  // a record may be a `payload` with its `schema`
     // In place of timeColumn, for a computed time and for a changelog.
     std::optional<Scalar> time = {};
-    ColumnList metadata = {};  // fields of the message or of the event, and not of the row
-    bool isInferred = false;   // a value that its column's type would change is rejected
-    std::uint64_t bytes = 0;   // the size by which joins were planned; 0: none
+    ColumnList metadata = {};    // fields of the message or of the event, and not of the row
+    bool isInferred = false;     // a value that its column's type would change is rejected
+    std::uint64_t bytes = 0;     // the size by which joins were planned; 0: none
+    bool skipsRejected = false;  // the option on_error = 'skip'
 };
 
 enum class Clock : std::uint8_t {
@@ -259,6 +260,13 @@ enum class SqlDialect : std::uint8_t {
     kPostgres
 };
 
+// Of SET on_error: what a rejected row or a failed value does to the outputs that it affects.
+enum class OnError : std::uint8_t {
+    kSkip,  // the row is left out, or the value is NULL
+    kFail,
+    kSkipRejected  // only failed values are errors, because the job has a limit of rejected rows
+};
+
 struct Plan {
     static constexpr std::size_t kStagesMax = 512;
     std::string text;  // the SQL
@@ -268,6 +276,9 @@ struct Plan {
     // Once the clocks are this far past the last row, every window has closed. 0: no stage has one.
     std::int64_t reachMs = 0;
     SqlDialect dialect = SqlDialect::kDefault;
+    OnError onError = OnError::kSkip;
+
+    bool failsOnErrors() const { return onError != OnError::kSkip; }
 };
 
 }  // namespace foreshard::sql

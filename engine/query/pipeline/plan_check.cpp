@@ -75,7 +75,8 @@ bool hasMatchingArguments(const Scalar& call)
         "=", "<>", "<", "<=", ">", ">=", "in", "is_distinct", "nullif", "greatest", "least"};
     const std::vector<Scalar>& arguments = call.arguments;
     const bool connects = call.text == "and" || call.text == "or";
-    const bool yieldsArgument = connects || call.text == "case" || call.text == "coalesce";
+    const bool yieldsArgument =
+        connects || call.text == "case" || call.text == "coalesce" || call.text == kTryCall;
     if (!yieldsArgument && std::ranges::count(kOfOneType, std::string_view(call.text)) == 0)
         return true;
     for (std::size_t i = 0; i < arguments.size(); ++i) {

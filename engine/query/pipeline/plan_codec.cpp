@@ -12,7 +12,7 @@ namespace foreshard::sql {
 namespace {
 
 constexpr std::string_view kPlanMagic = "foreshard-plan ";
-constexpr std::int64_t kPlanVersion = 11;
+constexpr std::int64_t kPlanVersion = 12;
 constexpr std::size_t kStoredDepthMax = 2000;
 
 // One set of transfer() functions both writes and reads. After a failure, all numbers read as 0.
@@ -319,12 +319,13 @@ void transfer(PlanStream& stream, ChangeRules& value)
 void transfer(PlanStream& stream, SourceTable& value)
 {
     auto& [name, options, columns, required, primaryKey, time, envelope, rules, connect,
-           computedTime, metadata, isInferred, bytes] = value;
+           computedTime, metadata, isInferred, bytes, skipsRejected] = value;
     transferAll(stream, name, options, columns, required, primaryKey, time, envelope);
     if (stream.version >= 4) transferAll(stream, rules, connect);
     transferSince6(stream, computedTime || !metadata.empty() || isInferred, computedTime, metadata,
                    isInferred);
     if (stream.version >= 10) transfer(stream, bytes);
+    if (stream.version >= 12) transfer(stream, skipsRejected);
 }
 
 void transfer(PlanStream& stream, StageInput& value)
@@ -359,9 +360,12 @@ void transfer(PlanStream& stream, Output& value)
 
 void transfer(PlanStream& stream, Plan& value)
 {
-    auto& [text, sources, stages, outputs, reach, dialect] = value;
+    auto& [text, sources, stages, outputs, reach, dialect, onError] = value;
     transferAll(stream, text, sources, stages, outputs, reach);
     transferSince9(stream, dialect != SqlDialect::kDefault, dialect);
+    // Earlier plans skip.
+    if (stream.version >= 12) transfer(stream, onError);
+    stream.ok = stream.ok && onError <= OnError::kSkipRejected;
 }
 
 Error damagedPlan(const std::string& cause)
@@ -435,6 +439,7 @@ std::string encodePlan(const Plan& plan)
         transfer(stream, copy);
         return stream;
     };
+    if (plan.failsOnErrors()) return encode(12).written;
     if (std::ranges::any_of(plan.stages, starJoinOf)) return encode(11).written;
     if (isOptimized(plan)) return encode(10).written;
     PlanStream newest = encode(9);

@@ -28,6 +28,9 @@ struct Scalar {
     friend bool operator==(const Scalar&, const Scalar&) = default;
 };
 
+// The call of try_cast(). The value errors of its only argument are tolerated.
+inline constexpr std::string_view kTryCall = "$try";
+
 // Windows begin at offsetMs plus a multiple of everyMs. They tumble if everyMs equals sizeMs.
 struct WindowSpec {
     std::int64_t sizeMs = 0;   // of a session: the gap

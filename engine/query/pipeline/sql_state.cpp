@@ -28,6 +28,7 @@ constexpr auto kStateCodes = std::to_array<std::pair<SqlState, const char*>>({
     {SqlState::kCannotCoerce, "42846"},
     {SqlState::kTooComplex, "54001"},
     {SqlState::kCardinalityViolation, "21000"},
+    {SqlState::kDataException, "22000"},
     {SqlState::kDivisionByZero, "22012"},
     {SqlState::kOutOfRange, "22003"},
     {SqlState::kTextTooLong, "22001"},

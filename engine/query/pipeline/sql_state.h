@@ -43,7 +43,8 @@ enum class SqlState : std::uint8_t {
     kNotNullViolation,
     kUniqueViolation,
     kSerializationFailure,
-    kUndefinedSavepoint
+    kUndefinedSavepoint,
+    kDataException
 };
 
 Error withState(SqlState state, Error error);

@@ -47,6 +47,7 @@ Status decodeStageFrame(BytesView payload, const Stage& stage, StageFrame& out)
                                      + " cannot be replayed: --retain-derived has deleted them: "
                                        "--reprocess recomputes them from the source records"};
     resetInputs(stage, out.inputs);
+    out.failures.clear();
     NumberReader tail(payload.substr(payload.size() - kStageTailBytes));
     out.watermarkMs = tail.take<std::int64_t>();
     out.streamTimeMs = tail.take<std::int64_t>();
@@ -56,6 +57,10 @@ Status decodeStageFrame(BytesView payload, const Stage& stage, StageFrame& out)
     for (auto parts = reader.take<std::uint32_t>(); parts > 0; --parts) {
         const auto input = reader.take<std::uint32_t>();
         BytesView rest = reader.rest();
+        if (input == kFailureInput && parts == 1) {
+            FS_TRY_STATUS(takeFailures(rest, rowsLeft, out.failures));
+            return rest.size() < kStageWord ? Status{} : damagedStageFrame();
+        }
         const auto rows = reader.take<std::uint32_t>();
         if (!reader.ok() || input >= out.inputs.size() || rows > rowsLeft)
             return damagedStageFrame();
@@ -73,8 +78,24 @@ Status decodeStageFrame(BytesView payload, const Stage& stage, StageFrame& out)
     return {};
 }
 
+Bytes encodeFailureFrame(std::span<const Failure> failures)
+{
+    FS_CHECK(!failures.empty() && failures.size() <= kStageFrameRowsMax);
+    Bytes payload;
+    appendNumber(payload, kStageMagic);
+    for (const std::uint32_t number :
+         {static_cast<std::uint32_t>(failures.size()), 1U, kFailureInput})
+        appendNumber(payload, number);
+    appendFailures(payload, failures);
+    payload.resize((payload.size() + kStageWord - 1) / kStageWord * kStageWord);
+    appendNumber(payload, kNoTime);
+    appendNumber(payload, kNoTime);
+    return payload;
+}
+
 Bytes encodeStageFrame(const StageFrame& frame)
 {
+    FS_CHECK(frame.failures.empty());
     std::vector<std::vector<std::uint32_t>> rows;
     rows.reserve(frame.inputs.size());
     for (const RowBatch& input : frame.inputs)

@@ -22,12 +22,15 @@ struct StageFrame {
     std::vector<RowBatch> inputs;
     std::int64_t streamTimeMs = kNoTime;  // before the block: the floor of the rows' stream times
     std::int64_t watermarkMs = kNoTime;   // of the stage, before the frame
+    Failures failures = {};               // a frame has either these or rows
 };
 
 bool takesPreaggregatedRows(const Stage& stage);
 // Replaces `out` and reuses its memory; its texts point into `payload`. kCorrupt.
 Status decodeStageFrame(BytesView payload, const Stage& stage, StageFrame& out);
 Bytes encodeStageFrame(const StageFrame& frame);
+// Both times are kNoTime.
+Bytes encodeFailureFrame(std::span<const Failure> failures);
 
 // Measures first, so that the rows are copied only once.
 class StageFrameEncoder {

@@ -31,6 +31,7 @@ struct Catalog {
     SqlDialect dialect = SqlDialect::kDefault;
     ParameterTypes* parameters = nullptr;          // only while their types are inferred
     std::vector<Recursion>* recursions = nullptr;  // null in a job, which has none
+    OnError onError = OnError::kFail;
 
     bool isPostgres() const { return dialect == SqlDialect::kPostgres; }
     // A client's query runs once, and fails if a value cannot be computed.

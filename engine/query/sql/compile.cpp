@@ -13,12 +13,22 @@ namespace foreshard::sql {
 namespace planner {
 namespace {
 
+bool asksToSkipRejected(const Options& options)
+{
+    return std::ranges::any_of(options, [](const auto& option) {
+        return (option.first == "on_error" || option.first == "on-error")
+               && lowerCase(option.second) == "skip";
+    });
+}
+
 Result<Plan> planStatements(const std::string& text, const CompileOptions& options)
 {
     std::vector<Tokens> statements;
     FS_TRY_STATUS(splitStatements(text, statements));
     FS_TRY_STATUS(unwrapStatementSets(statements));
-    Catalog catalog{.options = options, .dialect = options.inherited.dialect};
+    Catalog catalog{.options = options,
+                    .dialect = options.inherited.dialect,
+                    .onError = options.inherited.onError};
     TextPosition end{1, 1};
     for (Tokens& tokens : statements) {
         end = tokens.back().at;
@@ -51,6 +61,9 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
     if (optimizes) optimize(plan);
     plan.text = text;
     plan.dialect = catalog.dialect;
+    plan.onError = catalog.onError;
+    for (SourceTable& table : plan.sources)
+        table.skipsRejected = plan.failsOnErrors() && asksToSkipRejected(table.options);
     return plan;
 }
 
@@ -82,7 +95,7 @@ void addDeclaredNames(const Tokens& tokens, std::vector<std::string>& names)
 }  // namespace
 }  // namespace planner
 
-InheritedSettings inheritedFrom(const Plan& stored) { return {.dialect = stored.dialect}; }
+InheritedSettings inheritedFrom(const Plan& stored) { return {stored.dialect, stored.onError}; }
 
 Result<Plan> compileSql(const std::string& text, const CompileOptions& options)
 {

@@ -16,6 +16,7 @@ enum class TableUse : std::uint8_t {
 // What applies unless a SET statement says otherwise. The initial values are those of a new job.
 struct InheritedSettings {
     SqlDialect dialect = SqlDialect::kPostgres;
+    OnError onError = OnError::kFail;
 };
 // For a job that resumes or replaces `stored`, so that its statements keep their meaning.
 InheritedSettings inheritedFrom(const Plan& stored);

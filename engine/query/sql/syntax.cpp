@@ -295,6 +295,8 @@ private:
             return withState(SqlState::kUndefinedFunction,
                              refusedAt(out.at, "the function '" + name + "'",
                                        "see docs/reference/sql/functions.md"));
+        if (out.type == "TypeCast" && location >= 0 && tokens_[token].is("try_cast"))
+            out.text = kTryCall;
         if (calledName(out) == "make_interval") FS_TRY_STATUS(placeIntervalFields(out));
         // libpg_query 15 demands an alias, which runParser() supplies. Later versions do not.
         if (out.type == "RangeSubselect" && !out.has("alias")) {

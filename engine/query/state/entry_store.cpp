@@ -96,7 +96,8 @@ KeyEntry* EntryStore::nextDue(std::int64_t ms)
 
 std::vector<std::uint32_t>& EntryStore::slotsWithTag(std::uint8_t tag)
 {
-    if (state_.taggedSlots_) return *state_.taggedSlots_;
+    if (const auto known = state_.taggedSlots_.find(tag); known != state_.taggedSlots_.end())
+        return known->second;
     Bytes key(kSlotPrefixBytes + 1, static_cast<char>(tag));
     std::vector<std::uint32_t> slots;
     const auto consider = [&](BytesView other) {
@@ -119,7 +120,7 @@ std::vector<std::uint32_t>& EntryStore::slotsWithTag(std::uint8_t tag)
         return entry == nullptr || state_.keyed().isSpent(entry->state());
     });
     slots.shrink_to_fit();
-    return state_.taggedSlots_.emplace(std::move(slots));
+    return state_.taggedSlots_[tag] = std::move(slots);
 }
 
 }  // namespace foreshard

@@ -46,7 +46,7 @@ public:
     // The entry with the earliest timer, if that is at most `ms`. Ties are ordered by hash.
     KeyEntry* nextDue(std::int64_t ms);
     // The slots that have an entry whose key is only the slot and `tag`. The list is cached, so the
-    // caller updates it when it adds or erases such an entry. REQUIRES: always the same tag.
+    // caller updates it when it adds or erases such an entry.
     std::vector<std::uint32_t>& slotsWithTag(std::uint8_t tag);
 
     static std::int64_t timer(const KeyEntry& entry)

@@ -370,7 +370,7 @@ Bytes KeyedState::packChanges() { return packAtOnce(*this, Pack::kChanges); }
 Status KeyedState::load(BytesView packed, const KeyFilter& wanted)
 {
     beginFrame();
-    taggedSlots_.reset();
+    taggedSlots_.clear();
     if (spill_ && StateManifest::isOne(packed)) return spill_->adopt(packed);
     // The next pack may be a delta on this one.
     if (!spent_ && !spilled_ && !mutant(Mutant::kDeltaKeepsDeleted)) spent_.emplace();
@@ -422,7 +422,7 @@ Status KeyedState::loadOne(const Packed& packed, char* fixed)
 void KeyedState::unite(const KeyedState& other, const KeyFilter& merged)
 {
     beginFrame();
-    taggedSlots_.reset();
+    taggedSlots_.clear();
     final_.unite(other.final_);
     if (spilled_ || other.spilled_) return SpillReshard::unite(*this, other, merged);
     reserve(keys() + other.keys());
@@ -456,8 +456,8 @@ void KeyedState::beginCut(const SlotShare& ofSlot, std::size_t parts)
     beginFrame();
     auto share = [ofSlot](BytesView key) { return ofSlot(slotOfHash(keyHash(key))); };
     timers_.removeIf([&](BytesView key) { return share(key) != kStays; });
-    if (taggedSlots_)
-        std::erase_if(*taggedSlots_, [&](std::uint32_t slot) { return ofSlot(slot) != kStays; });
+    for (auto& [tag, slots] : taggedSlots_)
+        std::erase_if(slots, [&](std::uint32_t slot) { return ofSlot(slot) != kStays; });
     cutting_ = std::make_unique<Cutting>();
     if (spilled_) cutting_->spilled = std::make_shared<SpillReshard>(*this, ofSlot, parts);
     cutting_->share = std::move(share);

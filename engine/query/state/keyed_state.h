@@ -17,6 +17,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -207,7 +208,7 @@ private:
         Bytes bytes;
     } undo_;
     TimerQueue timers_;
-    std::optional<std::vector<std::uint32_t>> taggedSlots_;  // see EntryStore::slotsWithTag()
+    std::map<std::uint8_t, std::vector<std::uint32_t>> taggedSlots_;  // EntryStore::slotsWithTag()
     FinalRows final_;
     std::vector<OperatorFigures> open_;  // of the keys, by member of an OperatorSet
     std::size_t keyBytes_ = 0;           // of all keys and their rests

@@ -74,11 +74,6 @@ Status planJobChange(const StatementScope& scope, const CatalogObject* replaced,
     };
     FS_TRY(const ChangePlan plan, planChange({}, facts));
     addVersion(scope, replaced, plan, object);
-    FS_TRY(const WrittenOptions options, readOptions(tokensOf(object.options)));
-    if (optionNamed(options, "max_rejects") != nullptr)
-        scope.context.notice(
-            "the option max_rejects does not apply to a cluster and is ignored: use the alert "
-            "rows-rejected, or on_bad_change for a changelog");
     if (replaced != nullptr)
         scope.context.notice(scope.catalog.titleOf(object)
                              + (plan.discards ? " has a new job, which reads its tables again"

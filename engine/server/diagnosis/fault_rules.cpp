@@ -5,6 +5,7 @@
 #include "engine/common/model/spoken_numbers.h"
 #include "engine/common/model/status/finding_codes.h"
 #include "engine/common/model/status/machine_silence.h"
+#include "engine/common/model/status/output_error.h"
 #include "engine/server/diagnosis/lag_cause.h"
 
 #include <algorithm>
@@ -49,6 +50,8 @@ const char* codeOfSourceProblem(const SourceSnapshot& source)
             return finding::kCheckpointsInvalid;
         case ProblemCode::kLookupUnavailable:
             return finding::kLookupUnavailable;
+        case ProblemCode::kTooManyRejects:
+            return finding::kRowsRejected;
         case ProblemCode::kSourceWaiting:
         case ProblemCode::kRowUnterminated:
         case ProblemCode::kSinkUnreachable:
@@ -169,6 +172,22 @@ void addStoppedJobs(const ClusterSnapshot& status, Symptoms& all)
           .advice = "list the jobs with `ctl jobs`, and use `ctl --job NAME events`"},
          kRestartLastsMs,
          false});
+}
+
+void addOutputsInError(const ClusterSnapshot& status, Symptoms& all)
+{
+    const StageSnapshot* const first = firstOutputInError(status.stages);
+    if (first == nullptr) return;
+    const std::ptrdiff_t others =
+        std::ranges::count_if(status.stages, &StageSnapshot::isInError) - 1;
+    all.push_back(
+        {{.code = finding::kOutputInError,
+          .severity = kError,
+          .text = printable(outputErrorText(*first))
+                  + (others > 0 ? "; other outputs in error: " + std::to_string(others) : ""),
+          .advice = kOutputErrorAdvice,
+          .stage = first->number,
+          .line = first->line}});
 }
 
 void addStoppedShards(const ClusterSnapshot& status, Symptoms& all)
@@ -347,6 +366,7 @@ Symptoms faultsOf(const ClusterSnapshot& status)
     Symptoms all;
     if (status.state == EngineState::kDone || isBeingChanged(status)) return all;
     addConnectorFaults(status, all);
+    addOutputsInError(status, all);
     addMachineFaults(status, all);
     if (status.job.phase != JobPhase::kNoJob) addStoppedShards(status, all);
     addStoppedJobs(status, all);

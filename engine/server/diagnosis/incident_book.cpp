@@ -34,8 +34,9 @@ std::string groupOf(const std::string& code)
     using namespace finding;
     for (const char* missing : {kRowsRejected, kRowsLate, kDeadLetters, kInputLost})
         if (code == missing) return kMissingGroup;
-    for (const char* alone : {kWatermarkHeld, kRecoveryTargetMissed, kFrequentElections, kDiskLow,
-                              kValueErrors, kInputLow, kFallsBehind, kDiskFills, kInputExpires})
+    for (const char* alone :
+         {kWatermarkHeld, kRecoveryTargetMissed, kFrequentElections, kDiskLow, kValueErrors,
+          kOutputInError, kInputLow, kFallsBehind, kDiskFills, kInputExpires})
         if (code == alone) return alone;
     return kFlowGroup;
 }
@@ -50,6 +51,8 @@ std::string effectOf(const Incident& incident)
         return incident.rowsMissing < 2 ? "rows are missing from the results"
                                         : "at least " + std::to_string(incident.rowsMissing)
                                               + " rows are missing from the results";
+    if (has(finding::kOutputInError))
+        return "queries of the output fail, and its sinks get no changes";
     if (has(finding::kValueErrors)) return "some results were computed from NULL values";
     if (has(finding::kWatermarkHeld)) return "windows stay open while it lasts";
     if (has(finding::kEngineFailed)) return "results stop until the job is started again";

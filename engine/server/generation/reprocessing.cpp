@@ -1,4 +1,5 @@
 #include "engine/cluster/jobs/job_catalog.h"
+#include "engine/common/model/status/output_error.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/connectors/sink/partition_sink.h"
@@ -122,6 +123,7 @@ Status buildFromSources(const GenerationWork& preparation)
     FS_TRY(const ClusterSnapshot caughtUp, built.catchUp(std::nullopt));
     FS_TRY_STATUS(checkFilesHaveNotShrunk(next, job.edge.schema));
     FS_TRY_STATUS(next.checkRejects(caughtUp.source));
+    FS_TRY_STATUS(checkNoSinkInError(caughtUp.stages));
     RetentionCheck retention(next, built, job.edge.schema, sinks);
     FS_TRY_STATUS(retention.run());
     next.cluster.say("the new job has caught up: stopping the old job's sources");

@@ -75,6 +75,8 @@ Result<SqlJob> compileStatements(const RunWords& words)
     SqlJobOptions options{.origin = words.sqlFile.empty() ? "SQL" : words.sqlFile,
                           .folder = words.sqlFolder,
                           .keepsEventTime = words.keepsEventTime};
+    FS_TRY(const RowLimit rejects, parseRowLimit("--max-rejects", words.maxRejects));
+    options.allowsRejects = rejects.most > 0 && words.storedPlan.empty();
     const Result<sql::Plan> resumed = planToResume(words);
     if (resumed.ok()) options.previous = &*resumed;
     if (!words.rereadsCatalog) options.stored = options.previous;
@@ -153,7 +155,8 @@ Result<EngineHostOptions> pipelineOptions(RunWords words)
     FS_TRY(EngineHostOptions options, engineOptions(words, job.schema));
     options.tableNotes = job.notes;
     options.sqlWarnings = job.warnings;
-    options.edge.skipsBadChanges = words.onBadChange == "skip";
+    options.edge.skipsBadChanges =
+        words.onBadChange.empty() ? options.edge.rejectLimit.most > 0 : words.onBadChange == "skip";
     options.edge.idleMs.clear();
     for (const sql::SourceTable& table : job.plan.sources) {
         FS_TRY(options.edge.idleMs.emplace_back(), sql::idleOfTable(table.options));

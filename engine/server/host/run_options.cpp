@@ -1,5 +1,6 @@
 #include "engine/server/host/run_options.h"
 
+#include "engine/connectors/format/field_values.h"
 #include "engine/server/host/clock_option.h"
 #include "engine/server/host/daily_peak.h"
 #include "engine/server/host/model_keys.h"
@@ -229,6 +230,7 @@ Status addSources(const RunWords& words, StreamSchema& schema)
 // All rows of a frame leave in one message: where a record may put out many, frames are shorter.
 Status fitToJob(const RunWords& words, EdgeOptions& edge)
 {
+    FS_TRY(edge.rejectLimit, parseRowLimit("--max-rejects", words.maxRejects));
     constexpr std::uint64_t kFewRows = 16;
     constexpr std::uint64_t kRowsOfAJoin = 256;
     FS_TRY(const Job job, jobOf(edge.schema));
@@ -399,6 +401,18 @@ Status useScenario(RunWords& words)
         words.segmentBytes = std::min<std::uint64_t>(words.segmentBytes, 8U << 20U);
     }
     return {};
+}
+
+Result<RowLimit> parseRowLimit(const std::string& flag, const std::string& text)
+{
+    RowLimit limit{text};
+    const bool share = limit.isShare();
+    if (text.empty()) return limit;
+    limit.most = parseNumber(text.substr(0, text.size() - (share ? 1 : 0))).value_or(-1);
+    if (limit.most >= 0 && (!share || limit.most <= 100)) return limit;
+    return Error{
+        Errc::kInvalid,
+        flag + " " + text + ": invalid value: use a number of rows, or a percentage such as 1%"};
 }
 
 Result<StreamSchema> streamSchema(const RunWords& words)

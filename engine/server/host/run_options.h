@@ -49,7 +49,8 @@ struct RunWords {
     std::string capacityModel;
     std::vector<std::string> modelKeys;  // files of keys that a model must be signed with
     std::string onPoison = "skip";
-    std::string onBadChange;  // empty: stop
+    std::string onBadChange;  // empty: stop, unless `maxRejects` is above 0
+    std::string maxRejects;
     double operatorTimeout = 10;  // seconds
     std::uint64_t stateMemory = 0;  // 0: no limit
     bool untilEnd = false;
@@ -86,6 +87,8 @@ struct RunWords {
 Status useScenario(RunWords& words);
 
 // The stream and what is done with it; scripts and plug-ins are read. kInvalid names the flag.
+// "100", "2.5%"; empty: not given. kInvalid names `flag`.
+Result<RowLimit> parseRowLimit(const std::string& flag, const std::string& text);
 Result<StreamSchema> streamSchema(const RunWords& words);
 
 // kInvalid names the flag and the value.

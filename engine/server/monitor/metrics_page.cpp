@@ -267,6 +267,8 @@ void addStage(Families& out, const StageSnapshot& stage)
             figures.unmatched, labels);
     out.add("foreshard_stage_value_errors", "Values that could not be computed and became NULL.",
             figures.valueErrors, labels);
+    out.add("foreshard_stage_failed_rows", "Rows that put the stage's output in error.",
+            figures.failedRows, labels);
     out.add("foreshard_stage_state_entries", "Entries in the state.", figures.stateEntries, labels);
     out.add("foreshard_stage_state_bytes", "Serialized size of the state.", figures.stateBytes,
             labels);

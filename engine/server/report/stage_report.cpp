@@ -1,6 +1,7 @@
 #include "engine/server/report/stage_report.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/status/output_error.h"
 
 #include <algorithm>
 #include <cmath>
@@ -96,7 +97,11 @@ nlohmann::ordered_json stageSampleJson(const StageSample& stage)
         {"state_bytes", figures.stateBytes},
         {"late", figures.late},
         {"unmatched", figures.unmatched},
-        {"value_errors", figures.valueErrors}};
+        {"value_errors", figures.valueErrors},
+        {"failure", nullptr},
+        {"failed_rows", figures.failedRows},
+        {"set_aside_rows", figures.setAsideRows}};
+    if (!figures.failure.empty()) json["failure"] = printable(figures.failure);
     if (stage.watermarkMs != kNoTime) json["watermark_ms"] = stage.watermarkMs;
     return json;
 }
@@ -151,6 +156,8 @@ std::string stageLines(const ClusterSnapshot& snapshot)
     for (const StageSnapshot& stage : snapshot.stages)
         text += stageTitle(stage) + ": " + printable(stage.summary) + "\n"
                 + stageWiring(snapshot, stage) + "\n";
+    for (const StageSnapshot& stage : snapshot.stages)
+        if (stage.isInError()) text += "error: " + printable(outputErrorText(stage)) + "\n";
     for (const std::string& warning : stageWarnings(snapshot))
         text.append("warning: ").append(warning).append("\n");
     return text;
@@ -164,6 +171,7 @@ std::string stageLossSummary(const ClusterSnapshot& snapshot)
     std::string text;
     for (const auto& [count, noun] : {std::pair{sum.late, "late row"},
                                       {sum.valueErrors, "value error"},
+                                      {sum.failedRows, "failed row"},
                                       {sum.unmatched, "unmatched retraction"}})
         if (count > 0) text += ", " + amountOf(count, noun);
     return text;
@@ -205,6 +213,9 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
                                + "between runs; then run with --reprocess "
                                  "(replaces the sinks' rows)");
         }
+        if (figures.setAsideRows > 0)
+            warnings.push_back(stageTitle(stage) + " has set aside "
+                               + amountOf(figures.setAsideRows, "row") + " with an error");
         if (figures.multipliesRows()) warnings.push_back(multiplicationWarning(stage));
         // The stage of a changelog table also counts the changes that it has skipped.
         if (figures.valueErrors > 0 && stage.name.starts_with("upsert-")) {

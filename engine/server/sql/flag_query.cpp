@@ -137,10 +137,11 @@ Result<std::string> queryOfFlags(const StreamSchema& flags, const std::vector<st
         results += ", " + callOn(call.function, argument.empty() ? "*" : addField(argument))
                    + " AS " + sqlIdentifier(call.name);
     }
-    // The expressions of flags have the meaning of this dialect.
-    return "SET dialect = 'flink';\n" + tableOfFlags(flags, job, envelope, expressions)
-           + "WITH fields AS (SELECT" + fields.substr(1) + from + ")\nSELECT" + results.substr(1)
-           + "\nFROM " + windowedRows(plan) + " GROUP BY" + groups.substr(1) + ";\n";
+    // These settings give the SQL the meaning of the flags.
+    return "SET dialect = 'flink';\nSET on_error = 'skip';\n"
+           + tableOfFlags(flags, job, envelope, expressions) + "WITH fields AS (SELECT"
+           + fields.substr(1) + from + ")\nSELECT" + results.substr(1) + "\nFROM "
+           + windowedRows(plan) + " GROUP BY" + groups.substr(1) + ";\n";
 }
 
 }  // namespace foreshard

@@ -239,6 +239,8 @@ Result<SqlJob> compileSqlJob(const std::string& text, const SqlJobOptions& given
     const TablePermit& permit = given.permit;
     sql::CompileOptions options{.origin = given.origin, .keepsEventTime = given.keepsEventTime};
     if (given.previous != nullptr) options.inherited = sql::inheritedFrom(*given.previous);
+    if (given.allowsRejects && options.inherited.onError == sql::OnError::kFail)
+        options.inherited.onError = sql::OnError::kSkipRejected;
     // An edit keeps a stage only if the new plan has it too.
     options.keepsWrittenPlan =
         stored != nullptr && !sql::isOptimized(*stored)
@@ -267,6 +269,11 @@ std::vector<std::string> notesOnInheritance(const sql::Plan& plan)
         notes.emplace_back(
             "the job keeps Flink's dialect, although new jobs have PostgreSQL's: begin its SQL "
             "with SET dialect = 'flink', or with SET dialect = 'postgresql' to change it");
+    if (!plan.failsOnErrors() && !sql::hasSetting(plan.text, "on_error"))
+        notes.emplace_back(
+            "the job still skips rejected rows and failed values, which put the outputs of new "
+            "jobs in error: begin its SQL with SET on_error = 'skip', or with SET on_error = "
+            "'fail' to change that");
     return notes;
 }
 

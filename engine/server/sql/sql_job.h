@@ -29,6 +29,7 @@ struct SqlJobOptions {
     // The plan that the job resumes or replaces, also by reprocessing: see sql::inheritedFrom().
     const sql::Plan* previous = nullptr;
     TablePermit permit = {};
+    bool allowsRejects = false;  // the job has a limit of rejected rows above 0
 };
 
 // Reads samples of the file tables. Errors: see sql::compileSql().

@@ -5,6 +5,7 @@
 #include "engine/common/wire/column_frame.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/job/archive/results.h"
+#include "engine/query/pipeline/failure_paths.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/server/views/view_definitions.h"
 #include "engine/server/views/view_follower.h"
@@ -17,6 +18,7 @@ namespace foreshard {
 namespace {
 
 constexpr Nanos kReaderExpiresAfter = 30s;
+constexpr Nanos kCountsLast = 1s;
 constexpr std::size_t kReadersMax = 1024;
 constexpr std::size_t kReplyBytes = 1U << 20U;
 constexpr std::size_t kReaderLagBytesMax = 64U << 20U;
@@ -60,6 +62,7 @@ struct ReaderSession {
     ViewMessage next = {};  // without a body
     ViewFeed::Reply reply = {};
     Instant heardAt = {};
+    std::uint64_t skippedRows = 0;  // that the reader was last told
     std::optional<SharedBytes> unconfirmed = {};
     std::deque<std::pair<SharedBytes, bool>> pages = {};  // with ViewMessage::commits
     std::size_t bytes = 0;
@@ -67,8 +70,10 @@ struct ReaderSession {
 
     void restart()
     {
-        *this = {
-            {ViewMessage::Kind::kRows, next.reader, SystemRandom().next() | 1U}, reply, heardAt};
+        *this = {{ViewMessage::Kind::kRows, next.reader, SystemRandom().next() | 1U},
+                 reply,
+                 heardAt,
+                 skippedRows};
     }
 
     void push(const sql::RowPages& rows)
@@ -143,6 +148,8 @@ private:
     struct Followed {
         std::unique_ptr<ViewFollower> follower;
         std::map<std::uint64_t, ReaderSession> readers;
+        Instant askedAt;
+        std::uint64_t setAsideRows = 0;
         Lifetime lifetime;
     };
 
@@ -185,7 +192,8 @@ private:
         ReaderSession& reader = followed.readers[request.reader];
         reader.next.reader = request.reader;
         reader.reply = reply;
-        reader.heardAt = strand_.now();
+        reader.heardAt = followed.askedAt = strand_.now();
+        tellSkippedRows(*view, followed, reader);
         if (reader.answer(request)) return;
         reader.restart();
         if (followed.follower) return followed.follower->requestCopy();
@@ -201,16 +209,39 @@ private:
         expireReaders(view);
     }
 
+    void tellSkippedRows(const JobResult& view, const Followed& followed, ReaderSession& reader)
+    {
+        if (strand_.now() - countedAt_ > kCountsLast) countTolerated();
+        const std::uint64_t rows = followed.setAsideRows + tolerated_[&view];
+        if (std::exchange(reader.skippedRows, rows) == 0 && rows == 0) return;
+        reader.reply(encodeViewMessage({ViewMessage::Kind::kSkipped, reader.next.reader, 0, rows}));
+    }
+
+    void countTolerated()
+    {
+        countedAt_ = strand_.now();
+        const ClusterSnapshot status = engine_->status();
+        std::vector<StageFigures> figures;
+        std::vector<std::uint64_t> rejected;
+        std::ranges::transform(status.stages, std::back_inserter(figures), &StageSnapshot::figures);
+        std::ranges::transform(status.source.tables, std::back_inserter(rejected),
+                               &TableSnapshot::rejected);
+        for (const auto& [key, view] : views_)
+            tolerated_[view] = sql::toleratedRows(plan_, view->stage - 1, figures, rejected);
+    }
+
     // The reader repeats its request until it gets a reply.
     void answerSync(const ViewMessage& request)
     {
         for (auto& [view, followed] : followed_) {
             if (!followed.readers.contains(request.reader)) continue;
-            const auto reply = followed.lifetime.guard([&readers = followed.readers, request] {
-                const auto found = readers.find(request.reader);
-                if (found == readers.end()) return;
-                const ReaderSession& reader = found->second;
+            const auto reply = followed.lifetime.guard([this, view, &followed, request] {
+                const auto found = followed.readers.find(request.reader);
+                if (found == followed.readers.end()) return;
+                ReaderSession& reader = found->second;
                 if (reader.bytesMax == 0 || !reader.pages.empty()) return;
+                countTolerated();
+                tellSkippedRows(*view, followed, reader);
                 reader.reply(encodeViewMessage({request.kind,
                                                 request.reader,
                                                 reader.next.session,
@@ -226,12 +257,16 @@ private:
     {
         using Kind = ViewFollower::Update::Kind;
         Followed& followed = followed_.at(view);
+        if (!update.ok()) {
+            failReaders(followed, update.error());
+            return drop(view);
+        }
+        // The follower stays, so that the next reader gets its answer at once.
+        if (update->kind == Kind::kInError)
+            return failReaders(followed, sql::errorOfOutput("it", update->health));
+        followed.setAsideRows = update->health.skippedRows;
         for (auto& [id, reader] : followed.readers) {
-            if (!update.ok()) {
-                reader.reply(encodeViewMessage(
-                    {ViewMessage::Kind::kFailed, id, 0, 0, update.error().message}));
-                continue;
-            }
+            tellSkippedRows(*view, followed, reader);
             const bool isChange = update->kind == Kind::kChanges;
             if (update->kind == Kind::kLoaded) reader.restart();
             if (isChange && reader.bytes > reader.bytesMax) {
@@ -240,7 +275,14 @@ private:
             }
             if (isChange == (reader.bytesMax > 0)) reader.push(update->rows);
         }
-        if (!update.ok()) drop(view);
+    }
+
+    static void failReaders(Followed& followed, const Error& error)
+    {
+        for (const auto& [id, reader] : std::exchange(followed.readers, {}))
+            reader.reply(
+                encodeViewMessage({ViewMessage::Kind::kFailed, id, 0,
+                                   static_cast<std::uint64_t>(error.reason), error.message}));
     }
 
     void expireReaders(const JobResult* view)
@@ -249,7 +291,7 @@ private:
         std::erase_if(followed.readers, [this](const auto& reader) {
             return strand_.now() - reader.second.heardAt > kReaderExpiresAfter;
         });
-        if (followed.readers.empty()) return drop(view);
+        if (strand_.now() - followed.askedAt > kReaderExpiresAfter) return drop(view);
         strand_.postAfter(kReaderExpiresAfter,
                           followed.lifetime.guard([this, view] { expireReaders(view); }));
     }
@@ -267,6 +309,8 @@ private:
     std::map<Bytes, const JobResult*> views_;  // by encodeView()
     Bytes definitions_;
     std::map<const JobResult*, Followed> followed_;
+    std::map<const JobResult*, std::uint64_t> tolerated_;  // see sql::toleratedRows()
+    Instant countedAt_;
     StrandThread strand_{"fs-view-feed"};
 };
 

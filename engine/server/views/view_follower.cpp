@@ -45,6 +45,7 @@ ViewFollower::ViewFollower(Context context)
 {
     const Status compiled = stage_.compile(nullptr);
     FS_CHECK(compiled.ok());  // the job has compiled the same stage
+    if (context_.plan.failsOnErrors()) stage_.trackFailures();
 }
 
 ViewFollower::~ViewFollower()
@@ -131,6 +132,7 @@ Status ViewFollower::load()
     }
     if (bytes > context_.bytesMax) return viewTooLarge(context_.bytesMax);
     FS_TRY(awaitsSnapshot_, awaitsSnapshot(loaded.batch, known));
+    health_ = readHealth();
     if (!awaitsSnapshot_) publishAll(Update::Kind::kLoaded);
     const std::lock_guard lock(mutex_);
     applied_ = loaded.batch;
@@ -162,9 +164,12 @@ Status ViewFollower::catchUp()
         start();
         break;
     }
-    if (awaited && !awaitsSnapshot_) publishAll(Update::Kind::kLoaded);
-    if (!awaited && changes.bytes() > 0)
-        context_.publish(Update{Update::Kind::kChanges, changes.take()});
+    const sql::OutputHealth before = std::exchange(health_, readHealth());
+    if (awaited || before.isInError() || health_.isInError()) {
+        if (!awaitsSnapshot_) publishAll(Update::Kind::kLoaded);
+    } else if (changes.bytes() > 0 || health_.skippedRows != before.skippedRows) {
+        context_.publish(Update{Update::Kind::kChanges, changes.take(), health_});
+    }
     // The state lists its changed and deleted keys until a checkpoint takes them.
     if (state_->changedKeys() / 2 > state_->keys()) static_cast<void>(state_->packChanges());
     return {};
@@ -226,18 +231,26 @@ Status ViewFollower::apply(const Batch& batch, sql::PageWriter& changes)
         sql::setOutputMode(header, mode == kDirect ? kDirect : kHoldBack);
         run(std::move(input), header);
     }
-    for (bool releases = sql::outputModeOf(last) == kRelease;
+    for (bool releases = sql::endsRound(last);
          releases || EntryStore(*state_).nextDue(last.eventTimeMs) != nullptr; releases = false)
         run({{}, kNoTime, last.eventTimeMs}, last);
     return {};
 }
 
+sql::OutputHealth ViewFollower::readHealth() const
+{
+    EntryStore entries(*state_);
+    const std::optional<sql::FailureLedger> ledger = stage_.ledgerIn(entries);
+    return ledger ? ledger->health() : sql::OutputHealth();
+}
+
 void ViewFollower::publishAll(Update::Kind kind) const
 {
+    if (health_.isInError()) return context_.publish(Update{Update::Kind::kInError, {}, health_});
     sql::PageWriter all;
     stage_.readView(*state_,
                     [&](const sql::RowBatch& rows) { all.add(rows, stage_.output()->primaryKey); });
-    context_.publish(Update{kind, all.take()});
+    context_.publish(Update{kind, all.take(), health_});
 }
 
 }  // namespace foreshard

@@ -17,11 +17,13 @@ public:
     struct Update {
         enum class Kind : std::uint8_t {
             kChanges,
-            kCopy,   // all rows, as the earlier updates have left them
-            kLoaded  // all rows, after a gap
+            kCopy,    // all rows, as the earlier updates have left them
+            kLoaded,  // all rows, after a gap
+            kInError  // no rows; kLoaded follows when the view is right again
         };
         Kind kind = Kind::kChanges;
         sql::RowPages rows = {};
+        sql::OutputHealth health = {};
     };
     // The references outlive the follower.
     struct Context {
@@ -60,12 +62,14 @@ private:
     std::optional<Batch> takeBatch();
     Result<bool> isOwn(ShardId shard);
     Status apply(const Batch& batch, sql::PageWriter& changes);
+    sql::OutputHealth readHealth() const;
     void publishAll(Update::Kind kind) const;
 
     Context context_;
     sql::CompiledStage stage_;
     std::unique_ptr<KeyedState> state_;
     bool awaitsSnapshot_ = false;  // readers get nothing before the next release
+    sql::OutputHealth health_;
     int failures_ = 0;
     std::atomic<bool> ended_{false};
 

@@ -13,7 +13,8 @@ struct ViewMessage {
         kRows,
         kIdle,
         kFailed,
-        kSync  // asks which reply has all that the engine has computed so far
+        kSync,    // asks which reply has all that the engine has computed so far
+        kSkipped  // not asked for: `number` rows with an error were skipped
     };
     Kind kind = Kind::kViews;
     std::uint64_t reader = 0;   // chosen by the sender of the request

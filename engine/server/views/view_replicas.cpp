@@ -3,6 +3,7 @@
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/wire/codec.h"
 #include "engine/query/adhoc/row_index.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/server/views/view_follower.h"
 
 #include <algorithm>
@@ -76,6 +77,7 @@ struct ViewReplicas::Replica {
         Instant askedAt;
         Instant freshUntil;
         std::uint64_t synced = 0;  // the newest kSync whose rows have arrived
+        std::uint64_t skippedRows = 0;
     };
 
     Bytes view;
@@ -195,6 +197,16 @@ Result<ViewChanges> ViewReplicas::subscribe(const sql::Output& view, std::size_t
     });
 }
 
+std::uint64_t ViewReplicas::skippedRows(const sql::Output& view)
+{
+    const Lock lock(mutex_);
+    const auto found = replicas_.find(encodeView(view));
+    std::uint64_t rows = 0;
+    for (std::size_t i = 0; found != replicas_.end() && i < found->second->partitions.size(); ++i)
+        rows += found->second->partitions[i].skippedRows;
+    return rows;
+}
+
 Status ViewReplicas::sync(const sql::Output& view, const MayWait& mayWait)
 {
     Lock lock(mutex_);
@@ -284,8 +296,11 @@ void ViewReplicas::take(std::uint32_t partition, ViewMessage message)
                                          [](const auto& entry) { return entry.second->id; });
     if (found == replicas_.end()) return;
     const std::shared_ptr<Replica> replica = found->second;
-    if (message.kind == Kind::kFailed) return fail(*replica, {Errc::kUnavailable, message.body});
+    if (message.kind == Kind::kFailed)
+        return fail(*replica, sql::withState(static_cast<sql::SqlState>(message.number),
+                                             {Errc::kUnavailable, message.body}));
     Replica::Partition& own = replica->partitions[partition];
+    if (message.kind == Kind::kSkipped) own.skippedRows = message.number;
     if (message.kind == Kind::kRows && message.number == 0 && message.session != own.session) {
         own.received.clear();
         own.replaces = true;

@@ -32,6 +32,8 @@ public:
     // The subscription fails with kBusy once more than `lagBytesMax` of changes wait.
     virtual Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
                                           const MayWait& mayWait) = 0;
+    // The rows with an error that the view has tolerated, as of its last read. Never blocks.
+    virtual std::uint64_t skippedRows(const sql::Output& /*view*/) { return 0; }
     // By partition.
     virtual Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) = 0;
     // Of a cluster's catalog, as its leader sees them.

@@ -34,6 +34,7 @@ void noteView(StageLedger& ledger, const CompiledJob& job, Disk& disk, const Dat
     const Result<ResultTable> table = readResults(disk, data, job);
     const Result<Archive> archive = Archive::open(disk, data);
     if (!table.ok() || !archive.ok()) return;
+    if (table->health().isInError()) return void(ledger.viewErrors.insert(archive->end()));
     std::uint64_t digest = 0;
     std::vector<Cell> cells;
     for (std::size_t row = 0; row < table->size(); ++row) {
@@ -56,6 +57,10 @@ void checkPrefixes(const StageEvidence& run, const sql::Plan& plan, const Output
         ends.insert(frame.header.lastOffset + 1);
     for (const auto& [digest, end] : ledger.views)
         ends.insert(end);
+    const auto isFailing = [&](Offset end) { return failsBefore(plan, *run.stream.pipeline, end); };
+    if (!ledger.viewErrors.empty()
+        && std::none_of(ends.begin(), ends.upper_bound(*ledger.viewErrors.begin()), isFailing))
+        violations.report("failures", "the view was in error before any row had failed");
     const std::set<std::uint64_t> valid = prefixDigests(plan, *run.stream.pipeline, ends);
     for (const auto& [digest, end] : ledger.views)
         if (!valid.contains(digest))

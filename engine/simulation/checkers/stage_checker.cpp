@@ -63,11 +63,17 @@ public:
     {
         for (std::size_t i = 0; i < outputs_.size(); ++i) {
             const std::string& name = plan_.outputs[i].name;
-            if (run_.stream.idleMs == 0)
+            const bool fails = i == 0 && failsBefore(plan_, *run_.stream.pipeline, UINT64_MAX);
+            if (run_.stream.idleMs == 0 && !fails)
                 compare("output " + name, outputs_[i], run_.stream.pipeline->outputs[i]);
             if (!plan_.outputs[i].materialized) continue;
             const auto table = readResults(disk, data, run_.job, {{}, {}, name});
             if (!table.ok()) return violations_.report("stages", table.error().message);
+            if (table->health().isInError() != fails)
+                violations_.report(
+                    "failures",
+                    "view " + name + (fails ? " hides a failed row" : " stays in error"));
+            if (fails) continue;
             RowCounts rows;
             std::vector<Cell> cells;
             for (std::size_t row = 0; row < table->size(); ++row) {

@@ -35,6 +35,7 @@ struct StageLedger {
     std::set<std::map<ShardId, FrameNo>> commits;
     std::set<std::map<ShardId, FrameNo>> tornFiles;
     std::map<std::uint64_t, Offset> views;  // digests of the first view, and the input read then
+    std::set<Offset> viewErrors;            // the input read when that view was in error
 };
 
 }  // namespace foreshard::sim

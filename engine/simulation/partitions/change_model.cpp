@@ -31,7 +31,8 @@ StreamSchema changingSchema(const Thresholds& thresholds)
     }
     std::vector<NamedSource> sources(1);
     sources.front().uri = "kafka:broker:9092/t?format=json";
-    return sql::schemaOfPlan(sql::compileSql(text).value(), sources);
+    return sql::schemaOfPlan(
+        sql::compileSql(text, {.inherited = {.onError = sql::OnError::kSkip}}).value(), sources);
 }
 
 TopicJob drawChangingJob(SplitMix64& random, Nanos length)

@@ -192,6 +192,12 @@ Change changeFor(const InvitationCommand& invitation, const ClusterSnapshot& /*s
             QObject::tr("Anyone who has the invitation can connect until you revoke it.")};
 }
 
+Change changeFor(const SetAsideCommand& /*setAside*/, const ClusterSnapshot& /*snapshot*/)
+{
+    return {QObject::tr("Set the failed rows aside"), QObject::tr("Set aside"),
+            QObject::tr("Rejected rows stay out of the results, and failed values become NULL.")};
+}
+
 Change changeFor(const TestAlertCommand& /*test*/, const ClusterSnapshot& /*snapshot*/)
 {
     const QString title = QObject::tr("Send a test alert");

@@ -12,6 +12,7 @@ Change changeFor(const BalanceCommand& balance, const ClusterSnapshot& snapshot)
 Change changeFor(const MemberCommand& member, const ClusterSnapshot& snapshot);
 Change changeFor(const TransferLeaderCommand& transfer, const ClusterSnapshot& snapshot);
 Change changeFor(const ManageJobCommand& manage, const ClusterSnapshot& snapshot);
+Change changeFor(const SetAsideCommand& setAside, const ClusterSnapshot& snapshot);
 Change changeFor(const TestAlertCommand& test, const ClusterSnapshot& snapshot);
 Change changeFor(const InvitationCommand& invitation, const ClusterSnapshot& snapshot);
 Change changeFor(const InviteMachineCommand& invite, const ClusterSnapshot& snapshot);

@@ -139,6 +139,7 @@ constexpr auto kFindingMeanings = std::to_array<CodeMeaning>({
     {finding::kRowsRejected, "Many rows are rejected"},
     {finding::kRowsLate, "Many rows are late"},
     {finding::kDeadLetters, "An operator has failed on a record"},
+    {finding::kOutputInError, "A view or sink is in error because of a row"},
     {finding::kValueErrors, "An expression fails for many rows"},
     {finding::kInputLost, "Input was deleted before it was read"},
     {finding::kRecoveryTargetMissed, "A recovery would exceed the target"},

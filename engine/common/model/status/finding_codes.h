@@ -37,6 +37,7 @@ inline constexpr char kRowsRejected[] = "rows-rejected";
 inline constexpr char kRowsLate[] = "rows-late";
 inline constexpr char kDeadLetters[] = "dead-letters";
 inline constexpr char kValueErrors[] = "value-errors";
+inline constexpr char kOutputInError[] = "output-in-error";
 inline constexpr char kInputLost[] = "input-lost";
 inline constexpr char kRecoveryTargetMissed[] = "recovery-target-missed";
 inline constexpr char kDiskLow[] = "disk-low";

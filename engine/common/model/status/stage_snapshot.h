@@ -51,6 +51,10 @@ struct StageFigures {
     std::uint64_t deferred = 0;        // input rows that have entered the shard's queue
     std::uint64_t applied = 0;         // input rows; a deferred one counts again when it resumes
     std::int64_t nextTimerMs = kNeverMs;
+    // Of an output: the cause and the row of one failure that puts it in error, or nothing.
+    std::string failure = {};
+    std::uint64_t failedRows = 0;
+    std::uint64_t setAsideRows = 0;
 
     bool multipliesRows() const
     {
@@ -75,6 +79,9 @@ struct StageFigures {
         deferred += other.deferred;
         applied += other.applied;
         nextTimerMs = std::min(nextTimerMs, other.nextTimerMs);
+        if (failure.empty()) failure = other.failure;
+        failedRows += other.failedRows;
+        setAsideRows += other.setAsideRows;
         if (other.fanOutRows <= fanOutRows) return;
         fanOutRows = other.fanOutRows;
         fanOutKey = other.fanOutKey;
@@ -123,6 +130,8 @@ struct StageSnapshot : StageSample {
     bool holdsOutput = false;    // results appear only when the watermark passes them
     bool countsWaiting = false;  // false for plans of earlier releases
     std::uint32_t line = 0;      // of the stage's statement in the job's SQL; 0: unknown
+
+    bool isInError() const { return !figures.failure.empty(); }
     friend bool operator==(const StageSnapshot&, const StageSnapshot&) = default;
 };
 

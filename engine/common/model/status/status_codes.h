@@ -18,7 +18,8 @@ enum class ProblemCode : std::uint8_t {
     kCheckpointsInvalid,
     kSinkUnreachable,
     kSinkFailing,
-    kLookupUnavailable
+    kLookupUnavailable,
+    kTooManyRejects
 };
 template <>
 inline constexpr std::array kNames<ProblemCode> = {"unknown",
@@ -30,7 +31,8 @@ inline constexpr std::array kNames<ProblemCode> = {"unknown",
                                                    "checkpoints-invalid",
                                                    "sink-unreachable",
                                                    "sink-failing",
-                                                   "lookup-unavailable"};
+                                                   "lookup-unavailable",
+                                                   "too-many-rejects"};
 
 // For a source or sink snapshot; empty when it has no problem.
 template <class Snapshot>

@@ -94,7 +94,8 @@ void BoundaryDrain::stamp(FrameHeader& header)
     header.n = ++progress_.shards[header.shard].lastN;
     header.epoch = shard.before.value_or(header.epoch);
     header.eventTimeMs = watermarksMs_[shard.stage - 1];
-    if (rules_.stages[shard.stage - 1].holds || progress_.rounds.hasTransactions)
+    if (rules_.stages[shard.stage - 1].holds || progress_.rounds.hasTransactions
+        || progress_.rounds.hasFailures)
         sql::setOutputMode(header, sql::OutputMode::kHoldBack);
     // After a restart, the drain must resume with the same watermarks.
     for (std::size_t stage = 0; stage < watermarksMs_.size(); ++stage)

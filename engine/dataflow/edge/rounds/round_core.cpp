@@ -21,30 +21,21 @@ std::uint64_t oldestEnded(const RoundRules& rules, const auto& stages, std::uint
     return round;
 }
 
-bool needsFrame(const auto& shard, const WatermarkCore& watermarks)
-{
-    const std::int64_t ms = watermarks.watermarkMs(shard.stage);
-    return shard.needsFrame
-           || (shard.heard.n == shard.sent ? shard.heard.wakeMs <= ms : shard.sentMs < ms);
-}
-
-bool holdsChanges(const RoundRules::Stage& rule, const StageProgress& progress)
-{
-    return rule.holds || (rule.isOutput && progress.rounds.hasTransactions);
-}
-
-// A shard with work left would keep its changes while the other shards release theirs.
+// A shard with work left, or with a new failure, would keep its changes while the other shards
+// release theirs.
 bool mayRelease(const auto& shard, const RoundRules& rules, const WatermarkCore& watermarks)
 {
-    const FrameNo lastWithWork = rules.stages[shard.stage].leavesWork ? shard.sent : 0;
+    const RoundRules::Stage& rule = rules.stages[shard.stage];
+    const FrameNo lastWithWork = rule.leavesWork || rule.findsFailures ? shard.sent : 0;
     return shard.heard.n >= std::max(shard.released, lastWithWork)
            && shard.heard.wakeMs > watermarks.watermarkMs(shard.stage);
 }
 
 }  // namespace
 
-RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCore& watermarks)
-    : rules_(RoundRules::of(plan)),
+RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCore& watermarks,
+                     bool hasSinks)
+    : rules_(RoundRules::of(plan, hasSinks)),
       progress_(progress),
       watermarks_(watermarks),
       pace_(rules_.crossesShuffles),
@@ -53,7 +44,37 @@ RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCo
       stages_(plan.stages.size()),
       owner_(progress.rounds.reserved + 1)
 {
+    for (std::size_t i = 0; i < stages_.size(); ++i)
+        stages_[i].mayBeInError = rules_.stages[i].isOutput && progress.rounds.hasFailures;
     if (rules_.crossesShuffles) abandon(owner_);
+}
+
+bool RoundCore::isInError(std::size_t stage) const
+{
+    return stages_[stage].mayBeInError && !mutant(Mutant::kReleaseInError)
+           && std::ranges::any_of(stages_[stage].shards,
+                                  [this](ShardId id) { return shards_.at(id).heard.hasFailures; });
+}
+
+void RoundCore::setMayBeInError(std::size_t stage, bool value)
+{
+    if (std::exchange(stages_[stage].mayBeInError, value) == value) return;
+    progress_.rounds.hasFailures = std::ranges::any_of(stages_, &Stage::mayBeInError);
+}
+
+bool RoundCore::needsFrame(ShardId id) const
+{
+    const Shard& shard = shards_.at(id);
+    const std::int64_t ms = watermarks_.watermarkMs(shard.stage);
+    return shard.needsFrame || (shard.withholds && !isInError(shard.stage))
+           || (shard.heard.n == shard.sent ? shard.heard.wakeMs <= ms : shard.sentMs < ms);
+}
+
+bool RoundCore::holdsChanges(std::size_t stage) const
+{
+    const RoundRules::Stage& rule = rules_.stages[stage];
+    return rule.holds || stages_[stage].mayBeInError
+           || (rule.isOutput && progress_.rounds.hasTransactions);
 }
 
 void RoundCore::assign(const RouteTable& routes)
@@ -78,12 +99,16 @@ void RoundCore::assign(const RouteTable& routes)
     if (isResharded) abandon(started_);
 }
 
-void RoundCore::sent(ShardId id, FrameNo n)
+void RoundCore::sent(ShardId id, FrameNo n, bool hasFailures)
 {
     const auto found = shards_.find(id);
     if (found == shards_.end()) return;
     found->second.sent = n;
     if (drain_.isActive()) found->second.needsFrame = true;
+    if (hasFailures && rules_.stages[found->second.stage].isOutput) {
+        found->second.released = n;
+        setMayBeInError(found->second.stage, true);
+    }
     needed_ = std::max(needed_, stages_[found->second.stage].closed() + 1);
 }
 
@@ -103,7 +128,11 @@ void RoundCore::heard(const Applied& applied)
         // Work that is left after the round's last frame would mix with the next round.
         if (last.n != applied.n || applied.wakeMs <= cut.watermarkMs) cut.hasFailed = true;
     }
-    shard.heard = applied;
+    const bool hadFailures = std::exchange(shard.heard, applied).hasFailures;
+    if (applied.hasFailures) setMayBeInError(shard.stage, true);
+    // The other shards wait for the end of a round to release their changes.
+    if (hadFailures && !applied.hasFailures)
+        needed_ = std::max(needed_, stages_[shard.stage].closed() + 1);
 }
 
 bool RoundCore::admitsSourceRows(ShardId id) const
@@ -243,12 +272,10 @@ RoundCore::Closing RoundCore::closing() const
     Closing all;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
         if (!mayClose(i)) continue;
-        if (holdsChanges(rules_.stages[i], progress_)
-            && !std::ranges::all_of(stages_[i].shards, isReady))
-            continue;
+        if (holdsChanges(i) && !std::ranges::all_of(stages_[i].shards, isReady)) continue;
         all.stages.set(i);
         for (const ShardId id : stages_[i].shards)
-            if (needsFrame(shards_.at(id), watermarks_)) all.shards.push_back(id);
+            if (needsFrame(id)) all.shards.push_back(id);
     }
     return all;
 }
@@ -260,16 +287,18 @@ void RoundCore::stamp(FrameHeader& header, const StageSet& closingStages)
     Shard& shard = found->second;
     const bool closes = closingStages[shard.stage];
     shard.sentMs = header.eventTimeMs;
-    const bool holds = holdsChanges(rules_.stages[shard.stage], progress_);
+    const bool holds = holdsChanges(shard.stage);
     shard.needsFrame = holds && !closes;
     if (!shard.needsFrame) shard.released = header.n;
-    if (holds)
-        sql::setOutputMode(header, closes ? sql::OutputMode::kRelease : sql::OutputMode::kHoldBack);
+    if (!holds) return;
+    if (closes) shard.withholds = isInError(shard.stage);
+    using enum sql::OutputMode;
+    sql::setOutputMode(header, !closes ? kHoldBack : shard.withholds ? kWithhold : kRelease);
 }
 
 bool RoundCore::close()
 {
-    const auto lacksFrame = [this](ShardId id) { return needsFrame(shards_.at(id), watermarks_); };
+    const auto lacksFrame = [this](ShardId id) { return needsFrame(id); };
     bool changed = false;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
         Stage& stage = stages_[i];
@@ -278,6 +307,7 @@ bool RoundCore::close()
         for (const ShardId id : stage.shards)
             cut.ends[id] = {id, shards_.at(id).sent, shards_.at(id).heard.sinkN};
         stage.limitsMs.pop_front();
+        if (!isInError(i)) setMayBeInError(i, false);
         if (stage.carefulRounds > 0) --stage.carefulRounds;
         changed = true;
     }

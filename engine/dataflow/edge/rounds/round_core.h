@@ -29,7 +29,8 @@ public:
     };
 
     // `progress` and `watermarks` outlive the core.
-    RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCore& watermarks);
+    RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCore& watermarks,
+              bool hasSinks = false);
 
     const RoundRules& rules() const { return rules_; }
     RoundPace& pace() { return pace_; }
@@ -38,7 +39,8 @@ public:
     const BoundaryDrain& drain() const { return drain_; }
 
     void assign(const RouteTable& routes);
-    void sent(ShardId id, FrameNo n);
+    // `hasFailures`: the frame may put an output in error, or end that.
+    void sent(ShardId id, FrameNo n, bool hasFailures = false);
     void heard(const Applied& applied);
 
     // Whether the shard may get the source's next rows.
@@ -90,7 +92,8 @@ private:
         std::int64_t sentMs = kNoTime;  // the watermark of that frame
         Applied heard = {};
         bool needsFrame = true;  // it is unknown, or may hold changes
-        FrameNo released = 0;    // the newest frame that may have left rows in a queue
+        FrameNo released = 0;    // the newest frame that may have left rows in a queue, or failures
+        bool withholds = false;  // its last round has ended in error
     };
     // The last frames of a round that a stage has closed.
     struct Cut {
@@ -107,10 +110,15 @@ private:
         std::uint32_t failures = 0;       // in a row
         std::uint32_t carefulRounds = 0;  // that close only when the shards have no work left
         Shuffle shuffle = {};
+        bool mayBeInError = false;  // of an output, until it has released its changes again
 
         std::uint64_t closed() const { return ended + cuts.size(); }
     };
 
+    bool isInError(std::size_t stage) const;
+    bool needsFrame(ShardId id) const;
+    bool holdsChanges(std::size_t stage) const;
+    void setMayBeInError(std::size_t stage, bool value);
     bool mayClose(std::size_t stage) const;
     bool start(Instant now, bool inputIsOver);
     bool end(std::size_t index);

@@ -1,5 +1,6 @@
 #include "engine/dataflow/edge/rounds/round_rules.h"
 
+#include "engine/query/pipeline/failure_paths.h"
 #include "engine/query/pipeline/function_stage.h"
 #include "engine/query/pipeline/operators/stage_operator.h"
 
@@ -73,7 +74,7 @@ bool needsRoundsInShuffles(const sql::Plan& plan)
 
 }  // namespace
 
-RoundRules RoundRules::of(const sql::Plan& plan)
+RoundRules RoundRules::of(const sql::Plan& plan, bool hasSinks)
 {
     RoundRules rules{std::vector<Stage>(plan.stages.size()), needsRoundsInShuffles(plan)};
     for (std::size_t index = plan.stages.size(); index-- > 0;) {
@@ -83,6 +84,8 @@ RoundRules RoundRules::of(const sql::Plan& plan)
         stage.commits =
             stage.isOutput && planned.output && sql::goesToSink(plan.outputs[*planned.output]);
         stage.leavesWork = mayLeaveWork(planned);
+        stage.findsFailures =
+            stage.commits && hasSinks && plan.failsOnErrors() && sql::mayFailOnNode(planned);
         stage.isShuffle = planned.shuffle.has_value();
         stage.takesPart = stage.isOutput || !stage.readers.empty();
         if (!stage.takesPart) continue;
@@ -92,9 +95,9 @@ RoundRules RoundRules::of(const sql::Plan& plan)
             stage.inputs.push_back(input.from);
             rules.stages[input.from].readers.push_back(index);
         }
-        stage.holds =
-            stage.isOutput
-            && (!stage.inputs.empty() || (planned.retracts && !getsOneRowPerRecord(planned)));
+        stage.holds = stage.isOutput
+                      && (!stage.inputs.empty() || stage.findsFailures
+                          || (planned.retracts && !getsOneRowPerRecord(planned)));
     }
     return rules;
 }

@@ -17,9 +17,12 @@ struct RoundRules {
         bool commits = false;  // an output that a sink may get
         // A frame may leave due timers or deferred input.
         bool leavesWork = false;
+        // An output for a sink that may find a failure in any frame.
+        bool findsFailures = false;
     };
 
-    static RoundRules of(const sql::Plan& plan);
+    // Without `hasSinks`, nobody gets the changes of a view.
+    static RoundRules of(const sql::Plan& plan, bool hasSinks = true);
 
     std::vector<Stage> stages;
     // False: the rows from a shuffle count as source rows, and each partition has its own rounds.

@@ -20,7 +20,8 @@ Result<std::vector<Bytes>> divideOutputs(const sql::Stage& stage,
     sql::BatchEncoder encoder;
     for (const StageOutput& output : outputs) {
         rows.clear();
-        FS_TRY_STATUS(sql::decodeOutput(output.packed, output.rows, rows));
+        sql::Failures failures;
+        FS_TRY_STATUS(sql::decodeOutput(output.packed, output.rows, rows, failures));
         if (stage.broadcasts) {
             lists.assign(partitions, sql::allRows(rows.size()));
         } else {
@@ -29,16 +30,22 @@ Result<std::vector<Bytes>> divideOutputs(const sql::Stage& stage,
                 lists[partitionOfHash(hash, partitions)].push_back(row++);
         }
         for (std::size_t to = 0; to < partitions; ++to) {
-            if (lists[to].empty()) continue;
+            if (lists[to].empty() && failures.empty()) continue;
+            // A failure may affect any partition, and the first one counts it.
+            Bytes packedFailures;
+            sql::appendFailures(packedFailures, failures);
+            for (sql::Failure& failure : failures)
+                failure.isCopy = true;
             Bytes& out = payloads[to];
             if (out.empty()) mark.write(out);
             const std::size_t bytes = encoder.prepare(rows, lists[to]);
             appendNumber(out, output.shard.value);
-            appendNumber(out, static_cast<std::uint32_t>(lists[to].size()));
+            appendNumber(out, static_cast<std::uint32_t>(lists[to].size() + failures.size()));
             appendVarint(out, output.n);
-            appendVarint(out, bytes);
+            appendVarint(out, bytes + packedFailures.size());
             out.resize(out.size() + bytes);
             encoder.write(out.data() + out.size() - bytes);
+            out += packedFailures;
             lists[to].clear();
         }
     }

@@ -2,6 +2,7 @@
 
 #include "engine/dataflow/edge/batch_period.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
+#include "engine/query/pipeline/batch_codec.h"
 
 #include <algorithm>
 
@@ -121,7 +122,9 @@ void StageShuffles::takeStored(std::size_t stage)
     for (const StageOutput& output : shuffle.sender.own().takeStored()) {
         stored_[output.shard] = output.n;
         storedBytes_ += output.packed.size();
-        shuffle.progress.rowsSent += copies * output.rows;
+        const std::size_t rows = sql::rowsOfOutput(output.packed);
+        const std::size_t failures = output.rows - rows;
+        shuffle.progress.rowsSent += copies * rows + shuffle.progress.senders.size() * failures;
     }
 }
 

@@ -22,6 +22,15 @@ sql::RowBatch takeUpToOrigin(sql::RowBatch& rows, std::uint64_t last)
 
 }  // namespace
 
+InputPortions::InputPortions(const sql::Stage& stage, bool inStreamOrder, bool tracksFailures)
+    : stage_(stage), inStreamOrder_(inStreamOrder)
+{
+    if (!tracksFailures) return;
+    totals_.tracking = std::ranges::any_of(stage.inputs, &sql::StageInput::retracts)
+                           ? sql::FailureTracking::kAllRows
+                           : sql::FailureTracking::kFirstRows;
+}
+
 void InputPortions::add(std::size_t input, const sql::StepChain& steps, sql::RowBatch rows)
 {
     const std::uint32_t addedMax =

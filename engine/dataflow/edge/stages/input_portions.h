@@ -8,17 +8,14 @@ namespace foreshard {
 class InputPortions {
 public:
     // `inStreamOrder`: the origins of the rows ascend, and do so from one portion to the next.
-    InputPortions(const sql::Stage& stage, bool inStreamOrder)
-        : stage_(stage), inStreamOrder_(inStreamOrder)
-    {
-    }
+    InputPortions(const sql::Stage& stage, bool inStreamOrder, bool tracksFailures = false);
 
     void add(std::size_t input, const sql::StepChain& steps, sql::RowBatch rows);
     bool hasMore() const;
     // A batch for each input of the stage. Their texts live until the next call.
     Result<std::vector<sql::RowBatch>> next(std::int64_t arrivalMs);
-    // The value errors and the added rows so far.
-    const sql::ValueContext& totals() const { return totals_; }
+    // The value errors, failures and added rows so far.
+    sql::ValueContext& totals() { return totals_; }
 
 private:
     struct Input {

@@ -5,6 +5,7 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/format/database_changes.h"
 #include "engine/connectors/format/row_reader.h"
+#include "engine/dataflow/edge/stages/failure_cutter.h"
 #include "engine/dataflow/edge/stages/input_portions.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/query/pipeline/batch_codec.h"
@@ -114,7 +115,8 @@ void setStreamTimes(sql::RowBatch& batch, const RecordColumns& records, std::int
         *to++ = std::min(records.streamTimes[origin - records.firstOffset], limitMs);
 }
 
-Status decodeOutputs(std::span<const StageOutput> outputs, sql::RowBatch& rows)
+Status decodeOutputs(std::span<const StageOutput> outputs, sql::RowBatch& rows,
+                     sql::Failures& failures)
 {
     std::size_t count = 0;
     for (const StageOutput& output : outputs)
@@ -123,7 +125,7 @@ Status decodeOutputs(std::span<const StageOutput> outputs, sql::RowBatch& rows)
     for (sql::Column& column : rows.columns)
         column.type.isText() ? column.texts.reserve(count) : column.cells.reserve(count);
     for (const StageOutput& output : outputs)
-        FS_TRY_STATUS(sql::decodeOutput(output.packed, output.rows, rows));
+        FS_TRY_STATUS(sql::decodeOutput(output.packed, output.rows, rows, failures));
     rows.slots.clear();
     return {};
 }
@@ -203,6 +205,7 @@ Result<StageCutter> StageCutter::make(std::shared_ptr<const sql::Plan> plan,
     FS_TRY(auto siblings, sql::SiblingGroups::find(*plan));
     cutter.siblings_ = std::make_shared<std::vector<sql::SiblingGroups>>(std::move(siblings));
     cutter.tables_ = tablesOfStages(*plan);
+    cutter.hasLines_ = tablesWithLines(*plan, schema);
     cutter.plan_ = std::move(plan);
     return cutter;
 }
@@ -231,13 +234,13 @@ CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing,
 {
     CutBlock out;
     if (block.records.empty()) {
-        out.status = feed(std::vector<sql::RowBatch>(plan_->sources.size()), &block.records, {},
+        out.status = feed(std::vector<sql::RowBatch>(plan_->sources.size()), {}, &block.records, {},
                           routing, out);
         return out;
     }
-    sql::ValueErrors unheld;
+    std::vector<sql::ValueErrors> unheld(plan_->sources.size());
     std::vector<sql::RowBatch> tables =
-        sourceRows_.read(block, stopsAtBadChanges_ ? &out.status : nullptr, &unheld);
+        sourceRows_.read(block, stopsAtBadChanges_ ? &out.status : nullptr, unheld);
     if (!out.status.ok()) {
         out.status = withSkipAdvice(out.status.error());
         return out;
@@ -247,10 +250,14 @@ CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing,
                                               : accumulateStreamTimes(block.records);
     out.tables = countTables(*plan_, block.records, tables);
     addSourceFrames(block.records, routing, out);
-    out.status = feed(std::move(tables), &block.records, limitsMs, routing, out);
+    std::vector<sql::Failures> failures = failuresOfRecords(*plan_, hasLines_, block);
+    for (std::size_t i = 0; plan_->failsOnErrors() && i < unheld.size(); ++i)
+        if (unheld[i].count > 0)
+            failures[i].push_back(sql::failureOf(std::exchange(unheld[i], {})));
+    out.status = feed(std::move(tables), failures, &block.records, limitsMs, routing, out);
     // A table has no count of its own, and the first stage always reads one.
-    if (unheld.count > 0 && out.status.ok())
-        out.valueErrors.front() = {out.valueErrors.front().count + unheld.count, unheld.first};
+    for (std::size_t i = 0; out.status.ok() && i < unheld.size(); ++i)
+        out.valueErrors.front().add(unheld[i]);
     return out;
 }
 
@@ -262,16 +269,17 @@ CutBlock StageCutter::cutOutputs(std::size_t stage, std::span<const StageOutput>
     CutBlock out;
     std::vector<sql::RowBatch> rows(plan_->stages.size());
     rows[stage] = sql::RowBatch(plan_->stages[stage].columns);
-    out.status = decodeOutputs(outputs, rows[stage]);
+    std::vector<sql::Failures> failures(plan_->stages.size());
+    out.status = decodeOutputs(outputs, rows[stage], failures[stage]);
     if (out.status.ok() && stopsAtBadChanges_)
         out.status = checkAppliedChanges(plan_->stages[stage], rows[stage]);
-    if (out.status.ok()) out.status = feed(std::move(rows), nullptr, {}, routing, out);
+    if (out.status.ok()) out.status = feed(std::move(rows), failures, nullptr, {}, routing, out);
     return out;
 }
 
-Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* records,
-                         std::span<const std::int64_t> limitsMs, const Routing& routing,
-                         CutBlock& out) const
+Status StageCutter::feed(std::vector<sql::RowBatch> rows, std::span<const sql::Failures> failures,
+                         const RecordColumns* records, std::span<const std::int64_t> limitsMs,
+                         const Routing& routing, CutBlock& out) const
 {
     const bool fromSource = records != nullptr;
     const auto stages = static_cast<std::uint32_t>(plan_->stages.size());
@@ -279,12 +287,19 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
     out.sharder = routing.sharder;
     out.arrivalMs = routing.arrivalMs;
     out.steps.resize(stages);
+    const std::size_t firstFrame = out.frames.size();
     const std::vector<bool> isFed = feedSiblings(rows, records, routing, out);
     for (std::uint32_t index = 0; index < stages; ++index) {
         const sql::Stage& stage = plan_->stages[index];
         out.valueErrors.emplace_back();
-        if (isFed[index]) continue;
-        InputPortions portions(stage, fromSource);
+        // Failures precede the rows, so that a shard knows of them in time.
+        sql::Failures raised = failuresFor(stage, fromSource, failures);
+        if (isFed[index]) {
+            addFailureFrames(*plan_, index, std::move(raised), firstFrame, out);
+            continue;
+        }
+        const std::size_t firstOwnFrame = out.frames.size();
+        InputPortions portions(stage, fromSource, plan_->failsOnErrors());
         std::uint64_t offered = 0;
         for (std::size_t i = 0; i < stage.inputs.size(); ++i) {
             const sql::StageInput& input = stage.inputs[i];
@@ -306,11 +321,11 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, const RecordColumns* r
             FS_TRY(std::vector<sql::RowBatch> batches, portions.next(routing.arrivalMs));
             kept += cutPortion(index, std::move(batches), records, limitsMs, routing, out);
         }
-        const sql::ValueContext& totals = portions.totals();
+        sql::ValueContext& totals = portions.totals();
         out.steps[index].add({offered, totals.addedRows, offered + totals.addedRows - kept});
-        sql::ValueErrors& errors = out.valueErrors.back();
-        if (totals.errors.count > 0)
-            errors = {errors.count + totals.errors.count, totals.errors.first};
+        out.valueErrors.back().add(totals.replacedValues());
+        std::ranges::move(totals.failures, std::back_inserter(raised));
+        addFailureFrames(*plan_, index, std::move(raised), firstOwnFrame, out);
     }
     return {};
 }

@@ -45,10 +45,10 @@ private:
         std::optional<sql::ColumnList> reads;  // the columns that the steps use; nothing: all
     };
 
-    // `rows` has a batch for each source table if there are `records`, else for each stage.
-    Status feed(std::vector<sql::RowBatch> rows, const RecordColumns* records,
-                std::span<const std::int64_t> limitsMs, const Routing& routing,
-                CutBlock& out) const;
+    // `rows` and `failures` are by source table if there are `records`, else by stage.
+    Status feed(std::vector<sql::RowBatch> rows, std::span<const sql::Failures> failures,
+                const RecordColumns* records, std::span<const std::int64_t> limitsMs,
+                const Routing& routing, CutBlock& out) const;
 
     // Cuts the frames of one portion of a stage's input. Returns its number of rows, without seeds.
     std::uint64_t cutPortion(std::uint32_t index, std::vector<sql::RowBatch> batches,
@@ -63,6 +63,7 @@ private:
     std::shared_ptr<const sql::Plan> plan_;
     std::shared_ptr<const std::vector<sql::SiblingGroups>> siblings_;
     sql::SourceRows sourceRows_;
+    std::vector<bool> hasLines_;              // see tablesWithLines()
     std::vector<std::vector<Input>> inputs_;  // by stage
     std::vector<SourceSet> tables_;           // see tablesOfStages()
     bool stopsAtBadChanges_ = false;

@@ -1,9 +1,11 @@
 #include "engine/dataflow/edge/stages/stage_driver.h"
 
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/addresses.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/stage_mark.h"
 #include "engine/dataflow/edge/batch_period.h"
+#include "engine/dataflow/edge/stages/failure_cutter.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/dataflow/edge/table_clocks.h"
 #include "engine/query/pipeline/plan_codec.h"
@@ -131,7 +133,7 @@ StageDriver::StageDriver(Context context, StageCutter cutter, StageProgress prog
       progress_(std::move(progress)),
       exchange_(cutter_.plan(), context_.options.skipsLostInput),
       watermarks_(cutter_.plan(), progress_),
-      rounds_(cutter_.plan(), progress_, watermarks_),
+      rounds_(cutter_.plan(), progress_, watermarks_, context_.options.hasSinks),
       clockMs_(resumedClockMs(cutter_.plan(), progress_)),
       tables_(cutter_.plan(), context_.options.schema, timeRulesOf(context_.options, nullptr)),
       nextBatch_(batchPeriodOf(context_.options, cutter_.plan()) / 3)
@@ -216,6 +218,16 @@ void StageDriver::onTruncate(const Truncate& truncate)
 {
     const auto found = buffered_.find(truncate.shard);
     if (found != buffered_.end()) found->second.saved(std::max(truncate.n, truncate.savedN));
+}
+
+void StageDriver::setAside(const std::string& output)
+{
+    const sql::Plan& plan = cutter_.plan();
+    for (std::size_t i = 0; plan.failsOnErrors() && i < plan.stages.size(); ++i)
+        if (const auto own = plan.stages[i].output;
+            own && (output.empty() || lowerCase(plan.outputs[*own].name) == lowerCase(output)))
+            setsAside_.insert(i);
+    pollSoon();
 }
 
 void StageDriver::confirm(ShardId shard)
@@ -347,7 +359,7 @@ Status StageDriver::advance(const Input& input, const Routing& routing)
     if (!input.over) return {};
     // Without a first block, no shard gets the frame that would settle its stage.
     const bool neverHadRows = !shuffles_ && progress_.arrivalMs == kNoTime;
-    const bool stagesSettled = watermarks_.settled() && rounds_.isIdle();
+    const bool stagesSettled = watermarks_.settled() && rounds_.isIdle() && setsAside_.empty();
     const bool shufflesDrained = !shuffles_ || shuffles_->isDrained(input.stopped);
     finished_ = neverHadRows || (stagesSettled && shufflesDrained);
     if (finished_ && input.stopped) rounds_.commits().addFinal();
@@ -367,7 +379,7 @@ bool StageDriver::wantsBatch(const Routing& routing, bool diskIsIdle) const
         || (nextBatch_.hasTime(context_.env.strand.now()) && !isBulk(context_)
             && std::ranges::any_of(pipelines_, isBeingCut)))
         return false;
-    if (shuffles_ && shuffles_->wantsBatch()) return true;
+    if (!setsAside_.empty() || (shuffles_ && shuffles_->wantsBatch())) return true;
     for (std::size_t stage = 0; stage < pipelines_.size(); ++stage)
         if (mayAppend(pipelines_[stage], stage, rounds_, routing)) return true;
     return !rounds_.closing().shards.empty() || (diskIsIdle && !watermarks_.waiting().empty());
@@ -388,7 +400,7 @@ void StageDriver::track(std::span<BoxFrame> frames, Instant dueAt, const SourceP
         header.eventTimeMs = watermarks_.watermarkOf(header.shard);
         frame.unsealed.setWatermark(header.eventTimeMs);
         watermarks_.sent(header.shard, {header.n, rows, payload.size(), dueAt});
-        rounds_.sent(header.shard, header.n);
+        rounds_.sent(header.shard, header.n, isFailureFrame(payload));
         buffered_[header.shard].add(header.n, rows);
         if (shuffles_ && rows > 0)
             pace_.sent(header.shard, header.n, payload.size(), context_.env.strand.now());
@@ -438,6 +450,13 @@ void StageDriver::fill(BatchCore::Cut& batch, Instant dueAt, const Input& input,
         inFlight_.emplace_back();
         batch = cutDrainFrames(context_, rounds_, watermarks_, position);
         return complete();
+    }
+    if (!setsAside_.empty()) {
+        BatchCore::Cut marks =
+            context_.batches.take(cutSetAside(cutter_.plan(), std::exchange(setsAside_, {}),
+                                              context_.batches.routing(false)),
+                                  kNoTime);
+        appendCut(batch, std::move(marks));
     }
     track(batch.frames, dueAt, position);
     inFlight_.push_back(addOutputs(batch, position));

@@ -49,6 +49,8 @@ public:
     Status onOutput(OutputBatch batch);
     void onApplied(const Applied& applied);
     void onTruncate(const Truncate& truncate);
+    // Sets aside the failures of the output with this name, or else of all.
+    void setAside(const std::string& output);
     // Tells the shard's owner which of its outputs are durable.
     void confirm(ShardId shard);
 
@@ -62,6 +64,7 @@ public:
     // Notes the counts and the arrival time of a block that is about to be appended.
     void noteBlock(const CutBlock& block);
     RoundProgress& transactions() { return progress_.rounds; }
+    const StageProgress& progress() const { return progress_; }
     const RoundCore& rounds() const { return rounds_; }
 
     // Advances the watermarks and gives the workers what has gathered.
@@ -119,6 +122,7 @@ private:
     std::deque<OutputPipeline> pipelines_;  // by stage
     std::deque<Appended> inFlight_;
     std::map<ShardId, BufferedRows> buffered_;
+    std::set<std::size_t> setsAside_;  // the stages that the next batch does that for
     LookupRetry sourceRetry_;
     Lifetime lifetime_;
     std::unique_ptr<StageShuffles> shuffles_;

@@ -8,6 +8,7 @@ namespace {
 constexpr std::uint64_t kProgressVersion = 1;
 constexpr std::uint64_t kVersionWithRounds = 2;
 constexpr std::uint64_t kVersionWithCounts = 3;
+constexpr std::uint64_t kVersionWithFailures = 4;  // the same bytes, and RoundProgress::hasFailures
 
 void appendCounts(Bytes& out, const StageProgress& progress)
 {
@@ -112,10 +113,11 @@ Bytes encodeProgress(const StageProgress& progress)
 {
     Bytes out;
     const bool hasRounds = !progress.rounds.layouts.empty() || progress.rounds.hasTransactions;
-    const bool hasCounts = !progress.tables.empty();
-    appendVarint(out, hasCounts   ? kVersionWithCounts
-                      : hasRounds ? kVersionWithRounds
-                                  : kProgressVersion);
+    const bool hasCounts = !progress.tables.empty() || progress.rounds.hasFailures;
+    appendVarint(out, progress.rounds.hasFailures ? kVersionWithFailures
+                      : hasCounts                 ? kVersionWithCounts
+                      : hasRounds                 ? kVersionWithRounds
+                                                  : kProgressVersion);
     if (hasRounds || hasCounts) appendRounds(out, progress.rounds);
     appendNumber(out, progress.arrivalMs);
     appendVarint(out, progress.stages.size());
@@ -148,12 +150,13 @@ Result<StageProgress> decodeProgress(BytesView bytes, std::size_t stages)
     if (bytes.empty()) return progress;
     NumberReader reader(bytes);
     const std::uint64_t version = takeVarint(reader);
-    if (version < kProgressVersion || version > kVersionWithCounts) {
+    if (version < kProgressVersion || version > kVersionWithFailures) {
         return Error{
             Errc::kUnsupported,
             "read the progress of the stages: a newer version wrote it: upgrade foreshard"};
     }
     if (version >= kVersionWithRounds) progress.rounds = takeRounds(reader);
+    progress.rounds.hasFailures = version == kVersionWithFailures;
     progress.arrivalMs = reader.take<std::int64_t>();
     const bool matches = takeVarint(reader) == stages;
     for (EdgeStageReport& stage : progress.stages) {
@@ -161,7 +164,7 @@ Result<StageProgress> decodeProgress(BytesView bytes, std::size_t stages)
         stage.valueErrors = takeVarint(reader);
         stage.firstError = reader.takeBytes(takeVarint(reader));
     }
-    if (version == kVersionWithCounts) takeCounts(reader, progress);
+    if (version >= kVersionWithCounts) takeCounts(reader, progress);
     for (std::uint64_t left = takeVarint(reader); left > 0 && reader.ok(); --left) {
         const ShardId id{static_cast<std::uint32_t>(takeVarint(reader))};
         progress.shards[id] = {takeVarint(reader), takeVarint(reader)};

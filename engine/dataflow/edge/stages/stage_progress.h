@@ -29,6 +29,7 @@ struct RoundProgress {
     std::map<std::uint32_t, std::uint64_t> layouts = {};  // a hash of each output stage's shards
     std::vector<OutputRound> boundaries = {};  // the last frames before recent splits and merges
     SourceSet loadingTables = {};  // added by an edit; their existing rows are one transaction
+    bool hasFailures = false;      // an output may be in error, and withhold changes
 
     bool mayEndRound() const { return !isInTransaction && loadingTables.none(); }
     void awaitTables(const SourceSet& tables);

@@ -131,7 +131,7 @@ Bytes ChangeBucket::takeNote(BucketNote kind, std::int64_t id)
 
 void ChangeBucket::emitFault(const std::string& text)
 {
-    work_.values.errors.add(text);
+    work_.values.tolerated.add(text);
     for (Column& column : work_.out.columns)
         column.appendNull();
     work_.out.columns.back().texts.back() = work_.values.keep(text);

@@ -262,9 +262,9 @@ void BucketChanges::reportAbsent()
 {
     for (std::size_t i = 0; i < std::min(columns_.size(), change_.unchanged.size()); ++i)
         if (change_.unchanged[i] == '?')
-            work_.values.errors.add("events of table " + table_.name + " lack the column "
-                                    + columns_[i].name
-                                    + ", which becomes NULL: it was added, renamed or dropped");
+            work_.values.tolerated.add("events of table " + table_.name + " lack the column "
+                                       + columns_[i].name
+                                       + ", which becomes NULL: it was added, renamed or dropped");
 }
 
 void BucketChanges::applyToRow()
@@ -386,7 +386,7 @@ void BucketChanges::takeOldRow(TableRow& row)
                      + " has a placeholder after a key change, and the topic has lost the old "
                        "key's deletion: set REPLICA IDENTITY FULL, and take a new snapshot");
     if (hasOneInput || gaps_.hasLoss(change_))
-        work_.values.errors.add("a row of table " + table_.name
+        work_.values.tolerated.add("a row of table " + table_.name
                                 + " has a new key, and is withheld until the deletion of its old "
                                   "key supplies its unchanged values");
 }

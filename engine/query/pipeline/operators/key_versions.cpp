@@ -2,6 +2,7 @@
 
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/steps/failed_rows.h"
 
 #include <algorithm>
 
@@ -92,8 +93,11 @@ bool KeyVersions::emit(BytesView row, BytesView version, bool retracts, std::uin
     if (!version.empty() && settings_.condition) {
         RowBatch pair = work_.out.select({});
         unpackPair(row, version, pair);
-        pair.endRow(false, origin, 0);
+        pair.endRow(retracts, origin, slotOfPrefix(key_));
         if (settings_.condition->matches(pair, work_.values).empty()) version = {};
+        if (hasUntracedErrors(work_.values))
+            traceErrors(pair, allColumns(pair.columns.size()),
+                        std::bind_front(&Evaluator::matches, &*settings_.condition), work_.values);
     }
     if (version.empty() && settings_.join.kind == JoinKind::kInner) return false;
     unpackPair(work_.values.keep(row), work_.values.keep(version), work_.out);

@@ -84,7 +84,7 @@ private:
             + std::to_string(rows.origins[cause]) + ": column " + fields_[column].name
             + " has Debezium's placeholder, and its key has no earlier value: read the "
               "unflattened events, or set REPLICA IDENTITY FULL";
-        work.values.errors.add(text);
+        work.values.tolerated.add(text);
         for (Column& one : work.out.columns)
             one.appendNull();
         work.out.columns.back().texts.back() = work.values.keep(text);

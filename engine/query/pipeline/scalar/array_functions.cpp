@@ -64,6 +64,7 @@ void runBody(KernelCall& c, const Evaluator& body,
         }
         const Column results = body.evaluate(elements, context);
         c.context.errors = context.errors;
+        c.context.tolerated.add(context.tolerated);
         for (std::size_t i = 0; i < ends.size(); ++i, ++c.row)
             finish(results, i == 0 ? 0 : ends[i - 1], ends[i]);
     }

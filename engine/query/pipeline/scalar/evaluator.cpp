@@ -3,6 +3,7 @@
 #include "engine/query/pipeline/scalar/function_table.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace foreshard::sql {
 
@@ -14,7 +15,8 @@ struct Evaluator::Node {
         kAnd,
         kOr,
         kCase,
-        kCoalesce
+        kCoalesce,
+        kTry
     };
     Form form = Form::kLiteral;
     DataType type;
@@ -34,6 +36,7 @@ NodeForm formOf(const Scalar& scalar)
     if (scalar.kind == Scalar::Kind::kColumn) return NodeForm::kColumn;
     if (scalar.kind == Scalar::Kind::kLiteral) return NodeForm::kLiteral;
     if (scalar.arguments.empty()) return NodeForm::kKernel;
+    if (scalar.text == kTryCall) return NodeForm::kTry;
     if (scalar.text == "and") return NodeForm::kAnd;
     if (scalar.text == "or") return NodeForm::kOr;
     if (scalar.text == "case" && scalar.arguments.size() % 2 == 1) return NodeForm::kCase;
@@ -42,6 +45,8 @@ NodeForm formOf(const Scalar& scalar)
 
 Result<ScalarNode> compileNode(const Scalar& scalar)
 {
+    if (formOf(scalar) == NodeForm::kTry && scalar.arguments.back().kind != Scalar::Kind::kCall)
+        return compileNode(scalar.arguments.back());
     ScalarNode node{formOf(scalar), scalar.type, scalar.cell, scalar.text, {}, {}};
     for (const Scalar& argument : scalar.arguments) {
         FS_TRY(ScalarNode compiled, compileNode(argument));
@@ -110,6 +115,8 @@ public:
             case NodeForm::kCoalesce:
                 storage = coalesce(node);
                 break;
+            case NodeForm::kTry:
+                return tolerate(node.arguments.back(), storage);
         }
         return Operand::of(storage);
     }
@@ -155,6 +162,14 @@ private:
         if (node.type.isText())
             storage.texts.assign(1, node.cell == kNullCell ? kNullText : context_.keep(node.text));
         return {node.type, &node.cell, storage.texts.data(), 0};
+    }
+
+    Operand tolerate(const ScalarNode& node, Column& storage) const
+    {
+        ValueErrors outer = std::exchange(context_.errors, {});
+        const Operand result = compute(node, storage);
+        context_.tolerated.add(std::exchange(context_.errors, std::move(outer)));
+        return result;
     }
 
     Column runKernel(const ScalarNode& node) const

@@ -14,6 +14,7 @@ Result<std::unique_ptr<CompiledPlan>> CompiledPlan::make(Plan plan, std::size_t 
             stage.output ? &pipeline->plan_.outputs.at(*stage.output) : nullptr;
         pipeline->stages_.push_back(
             std::make_unique<CompiledStage>(stage, output, frameOutputBytes));
+        if (pipeline->plan_.failsOnErrors()) pipeline->stages_.back()->trackFailures();
         const Stage* const consumer = soleConsumer(pipeline->plan_, pipeline->stages_.size() - 1);
         FS_TRY_STATUS(pipeline->stages_.back()
                           ->compile(consumer, accountsForRows(pipeline->plan_))

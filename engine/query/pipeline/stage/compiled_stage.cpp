@@ -11,6 +11,7 @@
 #include "engine/query/pipeline/stage/net_changes.h"
 #include "engine/query/pipeline/stage/overflow_queue.h"
 #include "engine/query/pipeline/stage/view_rows.h"
+#include "engine/query/pipeline/steps/failed_rows.h"
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/state/keyed_state.h"
 
@@ -79,6 +80,26 @@ void addFates(const Stage& stage, const RowFates& fates, std::uint64_t dropped, 
     to.deferred += fates.deferred;
     to.applied += fates.applied;
     (onlySelects(stage) ? to.skipped : to.outputsDropped) += dropped;
+}
+
+bool isEndOfRound(const FrameHeader& header, EntryStore& state)
+{
+    return endsRound(header) && state.nextDue(header.eventTimeMs) == nullptr;
+}
+
+FailureTracking trackingOf(const Stage& stage)
+{
+    return stage.retracts || std::ranges::any_of(stage.inputs, &StageInput::retracts)
+               ? FailureTracking::kAllRows
+               : FailureTracking::kFirstRows;
+}
+
+// Nothing if the frame has no rows.
+std::optional<std::uint32_t> anySlotOf(const StageFrame& frame)
+{
+    for (const RowBatch& rows : frame.inputs)
+        if (rows.size() > 0) return rows.slots[0];
+    return std::nullopt;
 }
 
 // Turns the rows in an operator's state into those that its stage has released.
@@ -179,12 +200,34 @@ std::size_t CompiledStage::continueWork(std::span<const RowBatch> sides, Overflo
     return olderBytes;
 }
 
-void CompiledStage::applyOutputMode(const FrameHeader& header, StageWork& work) const
+std::optional<FailureLedger> CompiledStage::ledgerIn(EntryStore& state) const
+{
+    if (!tracksFailures_ || output_ == nullptr) return std::nullopt;
+    return FailureLedger(state);
+}
+
+bool CompiledStage::recordFailures(const FrameHeader& header, StageWork& work) const
+{
+    cancelOppositeFailures(work.values.failures);
+    std::optional<FailureLedger> ledger = ledgerIn(work.state);
+    if (!ledger) return false;
+    ledger->apply(std::exchange(work.values.failures, {}));
+    if (outputModeOf(header) == OutputMode::kDirect || isEndOfRound(header, work.state))
+        ledger->publish();
+    return ledger->hasOpen();
+}
+
+void CompiledStage::applyOutputMode(const FrameHeader& header, bool withholds,
+                                    StageWork& work) const
 {
     RowBatch& rows = work.out;
-    if (const OutputMode mode = outputModeOf(header); mode != OutputMode::kDirect) {
+    // A shard may find a failure before the edge knows of it.
+    if (const OutputMode mode = outputModeOf(header);
+        mode != OutputMode::kDirect || tracksFailures_) {
         HeldChanges held(work.state, output_->retracts);
-        if (mode == OutputMode::kHoldBack || work.state.nextDue(header.eventTimeMs) != nullptr) {
+        const bool releases = mode == OutputMode::kDirect
+                              || (mode == OutputMode::kRelease && isEndOfRound(header, work.state));
+        if (withholds || !releases) {
             held.add(rows);
             return rows.clear();
         }
@@ -217,7 +260,8 @@ std::uint64_t CompiledStage::runSteps(StageWork& work) const
 void CompiledStage::finishRows(KeyedState& state, const FrameHeader& header, StageWork& work) const
 {
     RowBatch& rows = work.out;
-    if (output_ != nullptr && output_->isConsistent) applyOutputMode(header, work);
+    const bool withholds = tracksFailures_ && recordFailures(header, work);
+    if (output_ != nullptr && output_->isConsistent) applyOutputMode(header, withholds, work);
     if (!hasView() || viewsItsState(stage_)) return;
     if (output_->retracts)
         work.unmatched += changeView(work.state, rows);
@@ -241,6 +285,9 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
                    frame.watermarkMs, lastOrigin, header.eventTimeMs,
                    header.wallMs};
     work.feedsView = hasView();
+    if (tracksFailures_) outcome.values.tracking = trackingOf(stage_);
+    outcome.values.failures = std::move(frame.failures);
+    const std::optional<std::uint32_t> inputSlot = anySlotOf(frame);
     for (std::size_t i = 0; i < frame.inputs.size(); ++i) {
         outcome.rowsIn += frame.inputs[i].size();
         work.fates.applied += representedRows(stage_, stage_.inputs[i], frame.inputs[i]);
@@ -265,10 +312,12 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     const bool exchanges = hadQueues && !defers && outputModeOf(header) == OutputMode::kDirect;
     if (hadQueues && !defers && !exchanges) olderBytes = overflow.popFrame(older, outcome.values);
     if (entries.nextDue(kNoTime) == nullptr) outcome.timersFired = fireTimers(header, work);
+    if (inputSlot || rows.size() > 0)
+        raiseUntracedErrors(outcome.values, inputSlot.value_or(rows.slots[0]));
     const std::uint64_t dropped = runSteps(work);
     finishRows(state, header, work);
     if (accounts_) addFates(stage_, work.fates, dropped, figures);
-    const ValueErrors& errors = outcome.values.errors;
+    const ValueErrors errors = outcome.values.replacedValues();
     figures.add({0, rows.size(), work.late, work.unmatched, errors.count, errors.first});
     figures.fanOutRows = work.fanOutRows;
     figures.fanOutKey = std::move(work.fanOutKey);

@@ -3,6 +3,7 @@
 // timers, the stage's steps, the view and the overflow queue. Pure; threads may share it.
 #include "engine/common/model/rows/frame.h"
 #include "engine/query/pipeline/operators/stage_operator.h"
+#include "engine/query/pipeline/stage/failure_ledger.h"
 #include "engine/query/pipeline/stage_frame.h"
 #include "engine/query/pipeline/steps/step_chain.h"
 
@@ -17,7 +18,7 @@ public:
     struct Outcome {
         // Stage::columns, without slots. Texts point into `values` or the frame's payload.
         RowBatch rows;
-        ValueContext values = {};
+        ValueContext values = {};  // its failures are for the next stages
         std::uint64_t rowsIn = 0;
         std::uint64_t timersFired = 0;
     };
@@ -30,6 +31,9 @@ public:
     // `consumer`: see soleConsumer(). `accounts`: see accountsForRows().
     Status compile(const Stage* consumer, bool accounts = false);
 
+    // For a plan that fails on errors.
+    void trackFailures() { tracksFailures_ = true; }
+
     const Stage& stage() const { return stage_; }
     const Output* output() const { return output_; }
     // Uses the header's eventTimeMs, wallMs, timers with their OutputMode, and lastOffset. A frame
@@ -41,6 +45,8 @@ public:
     bool hasRows() const { return hasView() || storesItsRows(stage_); }
     // As readView(). REQUIRES: hasRows(), and no rows wait in a queue of the stage.
     void readRows(KeyedState& state, const TakeRows& take) const;
+    // Nothing unless the stage is an output that tracks failures.
+    std::optional<FailureLedger> ledgerIn(EntryStore& state) const;
 
 private:
     bool hasView() const { return output_ != nullptr && output_->materialized; }
@@ -48,7 +54,10 @@ private:
     // Works off the queues of a stage that defers rows. Returns the bytes that `older` has.
     std::size_t continueWork(std::span<const RowBatch> sides, OverflowQueue& overflow,
                              StageWork& work, RowBatch& older) const;
-    void applyOutputMode(const FrameHeader& header, StageWork& work) const;
+    // `withholds`: the shard has an open failure.
+    void applyOutputMode(const FrameHeader& header, bool withholds, StageWork& work) const;
+    // Moves the frame's failures into the ledger, if there is one. Returns whether one is open.
+    bool recordFailures(const FrameHeader& header, StageWork& work) const;
     // Returns how many rows the steps have dropped.
     std::uint64_t runSteps(StageWork& work) const;
     void finishRows(KeyedState& state, const FrameHeader& header, StageWork& work) const;
@@ -58,6 +67,7 @@ private:
     const Output* output_;
     const Stage* consumer_ = nullptr;
     bool accounts_ = false;
+    bool tracksFailures_ = false;
     std::size_t frameOutputBytes_;
     std::unique_ptr<StageOperator> operator_;
     StepChain steps_;

@@ -264,7 +264,8 @@ private:
             frame.inputs.push_back(std::move(checked.batch));
             values.texts.join(std::move(checked.bytes));
         }
-        ofInputs_.add({.valueErrors = values.errors.count, .firstError = values.errors.first});
+        const ValueErrors errors = values.replacedValues();
+        ofInputs_.add({.valueErrors = errors.count, .firstError = errors.first});
         if (!stage.output) shard.out = {RowBatch(stage.columns)};
         shard.watermarkMs = std::max(shard.watermarkMs, watermarkOf(stage));
         FS_TRY_STATUS(applyFrame(compiled, shard, std::move(frame), out));
@@ -309,6 +310,7 @@ Result<std::unique_ptr<LocalRun>> LocalRun::start(const Plan& plan, const OpenLo
 {
     FS_CHECK(options.partitions > 0 && options.timersPerFrame > 0);
     Plan asViews = plan;
+    asViews.onError = OnError::kSkip;
     for (Output& output : asViews.outputs)
         output.materialized = true;
     FS_TRY(auto pipeline, CompiledPlan::make(std::move(asViews), options.frameOutputBytes));

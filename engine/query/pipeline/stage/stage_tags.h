@@ -10,5 +10,9 @@ inline constexpr std::uint8_t kOverflowHeadTag = kReservedTags + 1;
 inline constexpr std::uint8_t kDeferredHeadTag = kReservedTags + 6;
 inline constexpr std::uint8_t kHeldHeadTag = kReservedTags + 8;
 inline constexpr std::uint8_t kHeldPageTag = kReservedTags + 9;
+// Of FailureLedger. The last two are maps, which also use the next tag.
+inline constexpr std::uint8_t kFailureHeadTag = kReservedTags + 10;
+inline constexpr std::uint8_t kOpenFailuresTag = kReservedTags + 11;
+inline constexpr std::uint8_t kSetAsideTag = kReservedTags + 13;
 
 }  // namespace foreshard::sql

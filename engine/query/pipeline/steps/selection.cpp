@@ -1,5 +1,7 @@
 #include "engine/query/pipeline/steps/selection.h"
 
+#include "engine/query/pipeline/steps/failed_rows.h"
+
 #include <algorithm>
 
 namespace foreshard::sql {
@@ -28,6 +30,7 @@ const Scalar* findRepeatedCall(std::span<const Scalar> candidates, std::span<con
         if (scalar.kind != Scalar::Kind::kCall) continue;
         // A call without columns may stand for each element of an array.
         if (occurrencesOf(scalar, all) > 1 && readsAnyColumn(scalar)) return &scalar;
+        if (scalar.text == kTryCall) continue;
         const std::span arguments(scalar.arguments);
         if (const Scalar* found =
                 findRepeatedCall(isConditional(scalar) ? arguments.first(1) : arguments, all))
@@ -79,6 +82,31 @@ void markReadColumns(const std::vector<Scalar>& scalars, std::vector<bool>& read
     }
 }
 
+ColumnList markedColumns(const std::vector<bool>& marks)
+{
+    ColumnList columns = allColumns(marks.size());
+    std::erase_if(columns, [&marks](std::size_t i) { return !marks[i]; });
+    return columns;
+}
+
+// As traceErrors(), for a batch that begins with the columns of `shared`. `reads` counts after
+// them.
+void traceErrorsAfter(const std::vector<Evaluator>& shared, RowBatch& batch,
+                      const ColumnList& reads, const Recompute& compute, ValueContext& context)
+{
+    const auto end = batch.columns.begin() + std::ssize(shared);
+    std::vector<Column> computed(std::move_iterator(batch.columns.begin()),
+                                 std::move_iterator(end));
+    batch.columns.erase(batch.columns.begin(), end);
+    const auto computeAll = [&](RowBatch& some, ValueContext& scratch) {
+        prependShared(shared, some, scratch);
+        compute(some, scratch);
+    };
+    traceErrors(batch, reads, computeAll, context);
+    batch.columns.insert(batch.columns.begin(), std::move_iterator(computed.begin()),
+                         std::move_iterator(computed.end()));
+}
+
 template <class T>
 void compactValues(std::vector<T>& values, RowList rows)
 {
@@ -99,9 +127,7 @@ std::optional<ColumnList> columnsReadBy(const std::vector<Step>& steps)
     std::vector<bool> reads;
     markReadColumns(project->columns, reads);
     if (filter != nullptr) markReadColumns({filter->condition}, reads);
-    ColumnList columns = allColumns(reads.size());
-    std::erase_if(columns, [&reads](std::size_t i) { return !reads[i]; });
-    return columns;
+    return markedColumns(reads);
 }
 
 RowBatch copyColumns(const RowBatch& rows, const ColumnList& columns)
@@ -125,6 +151,9 @@ Result<Selection> Selection::compile(const FilterStep* filter, const ProjectStep
     if (project != nullptr) scalars = project->columns;
     if (filter != nullptr) {
         scalars.insert(scalars.begin(), filter->condition);
+        std::vector<bool> reads;
+        markReadColumns(scalars, reads);
+        selection.reads_ = markedColumns(reads);
         FS_TRY(selection.sharedByFilter_, extractShared(scalars, 1));
         FS_TRY(selection.condition_, Evaluator::compile(scalars.front()));
         scalars.erase(scalars.begin());
@@ -161,6 +190,12 @@ void Selection::filterRows(RowBatch& batch, ValueContext& context) const
 {
     prependShared(sharedByFilter_, batch, context);
     const std::vector<std::uint32_t> rows = condition_->matches(batch, context);
+    if (hasUntracedErrors(context))
+        traceErrorsAfter(
+            sharedByFilter_, batch,
+            projects_ ? reads_ : allColumns(batch.columns.size() - sharedByFilter_.size()),
+            [this](RowBatch& some, ValueContext& scratch) { condition_->matches(some, scratch); },
+            context);
     if (projects_)
         batch.columns.resize(projectionReads_.size());
     else
@@ -178,12 +213,21 @@ void Selection::filterRows(RowBatch& batch, ValueContext& context) const
     batch.columns = std::move(columns);
 }
 
-void Selection::projectRows(RowBatch& batch, ValueContext& context) const
+std::vector<Column> Selection::computeColumns(const RowBatch& batch, ValueContext& context) const
 {
-    prependShared(sharedByProjection_, batch, context);
     std::vector<Column> columns(projected_.size());
     for (std::size_t i = 0; i < columns.size(); ++i)
         if (!projected_[i].movedFrom) columns[i] = projected_[i].value.evaluate(batch, context);
+    return columns;
+}
+
+void Selection::projectRows(RowBatch& batch, ValueContext& context) const
+{
+    prependShared(sharedByProjection_, batch, context);
+    std::vector<Column> columns = computeColumns(batch, context);
+    if (hasUntracedErrors(context))
+        traceErrorsAfter(sharedByProjection_, batch, markedColumns(projectionReads_),
+                         std::bind_front(&Selection::computeColumns, this), context);
     for (std::size_t i = 0; i < columns.size(); ++i)
         if (const auto from = projected_[i].movedFrom) columns[i] = std::move(batch.columns[*from]);
     batch.columns = std::move(columns);

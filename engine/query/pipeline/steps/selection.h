@@ -20,12 +20,15 @@ private:
 
     Status compileProjection(std::vector<Scalar> columns);
     void filterRows(RowBatch& batch, ValueContext& context) const;
+    // Leaves out those that are moved.
+    std::vector<Column> computeColumns(const RowBatch& batch, ValueContext& context) const;
     void projectRows(RowBatch& batch, ValueContext& context) const;
 
     // Each shared expression becomes the batch's first column in turn.
     std::vector<Evaluator> sharedByFilter_;
     std::vector<Evaluator> sharedByProjection_;
     std::optional<Evaluator> condition_;
+    ColumnList reads_;  // by the filter or the projection, if there is a filter
     bool projects_ = false;
     std::vector<bool> projectionReads_;  // by column
     std::vector<Projected> projected_;

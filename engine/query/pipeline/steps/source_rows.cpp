@@ -336,7 +336,7 @@ Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema
 }
 
 std::vector<RowBatch> SourceRows::read(ParsedBatch& block, Status* badChange,
-                                       ValueErrors* errors) const
+                                       std::span<ValueErrors> errors) const
 {
     const RecordColumns& records = block.records;
     std::vector<TableTexts> texts(tables_->all.size());
@@ -354,8 +354,8 @@ std::vector<RowBatch> SourceRows::read(ParsedBatch& block, Status* badChange,
         if (table.rules && table.rules->buckets > 0)
             addChangeColumns(table, *table.rules, texts[i], rows);
         table.noteAbsent(texts[i], block);
-        for (std::size_t n = 0; errors != nullptr && n < texts[i].nonFinite; ++n)
-            errors->add("NaN or infinity in table " + table.name);
+        for (std::size_t n = 0; !errors.empty() && n < texts[i].nonFinite; ++n)
+            errors[i].add("NaN or infinity in table " + table.name);
         if (texts[i].faults.empty()) continue;
         for (const auto& [record, fault] : texts[i].faults) {
             rejectInBlock(record, fault.reason, block);

@@ -20,9 +20,9 @@ public:
     // One batch for each source table, with origins; the texts live as long as `block`. A record
     // with an unusable value is rejected in `block`. REQUIRES: block.readFields() has run.
     // `badChange`, if given, gets an error that locates the first rejected record of a changelog.
-    // `errors`, if given, counts the values that have become NULL.
+    // `errors`, if given, counts for each table the values that have become NULL.
     std::vector<RowBatch> read(ParsedBatch& block, Status* badChange = nullptr,
-                               ValueErrors* errors = nullptr) const;
+                               std::span<ValueErrors> errors = {}) const;
     // The texts from which read() makes the only row of `rows`. REQUIRES: no envelope.
     std::vector<std::optional<Bytes>> fieldsOf(const RowBatch& rows, std::size_t source) const;
     // Names the column and value for which a stored record was rejected. `header` is the header

@@ -3,6 +3,7 @@
 #include "engine/common/base/overloaded.h"
 #include "engine/common/base/timed_work.h"
 #include "engine/query/pipeline/scalar/json/json_view.h"
+#include "engine/query/pipeline/steps/failed_rows.h"
 #include "engine/query/pipeline/steps/selection.h"
 #include "engine/query/pipeline/steps/window_bounds.h"
 
@@ -40,9 +41,21 @@ struct UnnestRunner {
     bool outer = false;
     bool ordinal = false;
 
+    Column arraysOf(const RowBatch& batch, ValueContext& context) const
+    {
+        Column arrays = array.evaluate(batch, context);
+        for (const BytesView text : arrays.texts)
+            if (!isNull(text) && text != "null" && !json::Items(text).isArray())
+                context.errors.add("unnest: the value is not an array");
+        return arrays;
+    }
+
     Status operator()(RowBatch& batch, ValueContext& context, std::int64_t /*arrivalMs*/) const
     {
-        const Column arrays = array.evaluate(batch, context);
+        const Column arrays = arraysOf(batch, context);
+        if (hasUntracedErrors(context))
+            traceErrors(batch, allColumns(batch.columns.size()),
+                        std::bind_front(&UnnestRunner::arraysOf, this), context);
         std::vector<std::uint32_t> rows;
         std::array added{Column{{TypeKind::kJson}}, Column{{TypeKind::kBigint}}};
         for (std::uint32_t row = 0; row < batch.size(); ++row) {
@@ -53,8 +66,6 @@ struct UnnestRunner {
             };
             const BytesView text = arrays.isNullAt(row) ? "null" : arrays.texts[row];
             json::Items items(text);
-            if (!items.isArray() && text != "null")
-                context.errors.add("unnest: the value is not an array");
             std::int64_t count = 0;
             while (items.isArray() && items.next())
                 add(items.value(), ++count);
@@ -135,14 +146,15 @@ public:
     Status operator()(RowBatch& batch, ValueContext& context, std::int64_t /*arrivalMs*/) const
     {
         const TimedWork timed(WorkKind::kLookups, 0, name_);
-        RowBatch keys;
-        keys.origins = batch.origins;
-        for (const Evaluator& key : keys_)
-            keys.columns.push_back(key.evaluate(batch, context));
+        RowBatch keys = keysOf(batch, context);
+        if (hasUntracedErrors(context))
+            traceErrors(batch, allColumns(batch.columns.size()),
+                        std::bind_front(&LookupRunner::keysOf, this), context);
         if (numbers_) hideRetractions(batch, keys.columns.front());
         FS_TRY(Matches matches, table_->find(keys, context));
         if (!context.admitsRows(matches.rows.size())) return {};
         if (condition_) applyCondition(batch, matches, context);
+        raiseUntracedErrors(context);
         if (numbers_) numberMatches(matches);
         if (outer_) addUnmatched(batch.size(), matches);
         if (numbers_) std::ranges::replace(matches.columns.back().cells, kNullCell, 0);
@@ -152,6 +164,15 @@ public:
 
 private:
     using Matches = LookupTable::Matches;
+
+    RowBatch keysOf(const RowBatch& batch, ValueContext& context) const
+    {
+        RowBatch keys;
+        keys.origins = batch.origins;
+        for (const Evaluator& key : keys_)
+            keys.columns.push_back(key.evaluate(batch, context));
+        return keys;
+    }
 
     // A key with a NULL matches nothing.
     static void hideRetractions(const RowBatch& batch, Column& key)

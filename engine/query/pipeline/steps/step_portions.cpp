@@ -38,7 +38,8 @@ Status StepPortions::runSlice(std::int64_t arrivalMs)
               static_cast<std::uint32_t>(level.rows.size() - level.left));
     RowBatch rows = isWhole ? std::move(level.rows) : level.rows.select(slice);
     ValueContext values{.errors = totals_.errors,
-                        .rowsMax = count > 1 ? count + addedMax_ : SIZE_MAX};
+                        .rowsMax = count > 1 ? count + addedMax_ : SIZE_MAX,
+                        .tracking = totals_.tracking};
     FS_TRY_STATUS(chain_.steps_[levels_.size() - 1](rows, values, arrivalMs));
     if (values.hasTooManyRows) {
         if (isWhole) level.rows = std::move(rows);
@@ -46,6 +47,8 @@ Status StepPortions::runSlice(std::int64_t arrivalMs)
         return {};
     }
     totals_.errors = values.errors;
+    totals_.tolerated.add(values.tolerated);
+    std::ranges::move(values.failures, std::back_inserter(totals_.failures));
     totals_.addedRows += values.addedRows;
     level.left -= count;
     if (2 * values.addedRows < addedMax_) level.sliceRows = 2 * count;

@@ -10,7 +10,7 @@ namespace foreshard::sql {
 class StepPortions {
 public:
     // A step adds at most `addedMax` rows to a portion, unless they all come from one row. Value
-    // errors and added rows are counted in `totals`. The chain and `totals` are borrowed.
+    // errors, failures and added rows go to `totals`. The chain and `totals` are borrowed.
     StepPortions(const StepChain& chain, RowBatch rows, std::uint32_t addedMax,
                  ValueContext& totals);
 

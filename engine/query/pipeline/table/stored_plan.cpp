@@ -152,10 +152,11 @@ auto findSetting(const std::vector<std::string_view>& words, std::string_view na
 std::vector<std::string_view> comparableWords(std::string_view text)
 {
     std::vector<std::string_view> words = splitOptions(text).words;
-    // Plan::dialect is compared instead, because a job may inherit it.
+    // The plans' members are compared instead, because a job may inherit them.
     constexpr std::ptrdiff_t kSettingWords = 4;
-    if (const auto set = findSetting(words, "dialect"); words.end() - set >= kSettingWords)
-        words.erase(set, set + kSettingWords);
+    for (const char* const name : {"dialect", "on_error"})
+        if (const auto set = findSetting(words, name); words.end() - set >= kSettingWords)
+            words.erase(set, set + kSettingWords);
     for (std::size_t i = 0; i + 1 < words.size(); ++i) {
         if (words[i + 1] != "(") continue;
         if (words[i] == R"("$sum")") words[i] = "sum";
@@ -300,7 +301,9 @@ std::string optionWithPassword(const std::string& text)
 
 bool isSameQuery(const Plan& one, const Plan& other)
 {
-    if (one.dialect != other.dialect
+    if (one.dialect != other.dialect || one.onError != other.onError
+        || !std::ranges::equal(one.sources, other.sources, {}, &SourceTable::skipsRejected,
+                               &SourceTable::skipsRejected)
         || !std::ranges::equal(one.sources, other.sources, readsSameChanges)
         || !std::ranges::equal(one.outputs, other.outputs, {}, goesToSink, goesToSink))
         return false;

@@ -15,6 +15,7 @@ Result<NamedSource> sourceOfTable(const Options& options)
     NamedSource source{{}, reader.address()};
     reader.choose("envelope", {"none", "debezium", "upsert"}, "none");
     reader.take("idle");
+    reader.choose("on_error", {"fail", "skip"}, "fail");
     reader.isTrue("insert-only");
     for (const char* const name : {kCatalogColumnsOption, kDeclaredColumnsOption})
         if (options.contains(name)) reader.take(name);

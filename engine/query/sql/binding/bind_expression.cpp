@@ -195,6 +195,9 @@ Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
     if (type == "TypeCast") {
         FS_TRY(Scalar value, bind(node["arg"]));
         Result<Scalar> cast = bindConversion(catalog_, value, node["typeName"]);
+        if (cast.ok() && node.text == kTryCall && catalog_.onError != OnError::kSkip
+            && cast->kind == Scalar::Kind::kCall)
+            return Scalar{Scalar::Kind::kCall, cast->type, kNullCell, node.text, {*cast}};
         if (cast.ok() || !isWrittenInterval(node)) return cast;
         Result<Scalar> span =
             makeCast(std::move(value), foreignType(ForeignKind::kCalendarInterval));

@@ -185,6 +185,19 @@ Status bindDialect(const Syntax& value, Catalog& catalog)
     return {};
 }
 
+Status bindOnError(const Syntax& value, Catalog& catalog)
+{
+    const std::string choice = lowerCase(value["sval"].text);
+    if (choice != "fail" && choice != "skip")
+        return invalidAt(value.at, "this value of on_error is unknown: use 'fail' or 'skip'");
+    if (!catalog.graph.roots.empty())
+        return invalidAt(value.at,
+                         "on_error applies to the whole job: move SET on_error before the first "
+                         "query");
+    catalog.onError = choice == "fail" ? OnError::kFail : OnError::kSkip;
+    return {};
+}
+
 Status bindPlanChoice(const Syntax& value, Catalog& catalog)
 {
     const std::string choice = lowerCase(value["sval"].text);
@@ -198,15 +211,16 @@ Status bindSetting(const Syntax& setting, Catalog& catalog)
     const std::vector<Syntax>& values = setting["args"].items;
     const std::string name = lowerCase(setting["name"].text);
     if (name == "dialect" && values.size() == 1) return bindDialect(values[0], catalog);
+    if (name == "on_error" && values.size() == 1) return bindOnError(values[0], catalog);
     if (name == "plan" && values.size() == 1) return bindPlanChoice(values[0], catalog);
     const bool setsZone =
         name == "time_zone" || name == "timezone" || name == "table.local-time-zone";
     const bool setsTtl = name == "state_ttl" || name == "table.exec.state.ttl";
     if ((!setsZone && !setsTtl && name != "join_ttl" && name != "consistency")
         || values.size() != 1)
-        return refusedAt(
-            setting.at, "the setting '" + setting["name"].text + "'",
-            "set dialect, consistency, plan, time_zone, state_ttl or join_ttl to one value");
+        return refusedAt(setting.at, "the setting '" + setting["name"].text + "'",
+                         "set dialect, on_error, consistency, plan, time_zone, state_ttl or "
+                         "join_ttl to one value");
     if (name == "consistency") {
         const std::string level = lowerCase(values[0]["sval"].text);
         catalog.isConsistent = level == "prefix";

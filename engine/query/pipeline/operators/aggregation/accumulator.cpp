@@ -244,6 +244,7 @@ void Accumulator::appendResult(Column& out, ValueContext& values) const
     }
     values.errors.add(call_->function + " is out of range for " + nameOf(call_->type.kind),
                       SqlState::kOutOfRange);
+    values.failedResults.push_back(static_cast<std::uint32_t>(out.cells.size() + out.texts.size()));
     out.appendNull();
 }
 

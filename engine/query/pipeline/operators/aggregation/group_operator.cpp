@@ -6,6 +6,8 @@
 #include "engine/query/pipeline/operators/operator_kinds.h"
 #include "engine/query/pipeline/operators/sort_key.h"
 #include "engine/query/pipeline/operators/sorted_map.h"
+#include "engine/query/pipeline/sql_state.h"
+#include "engine/query/pipeline/steps/failed_rows.h"
 
 #include <algorithm>
 
@@ -77,10 +79,27 @@ public:
         merges ? entries_.mergePartials(input_) : update(countRows());
         entries_.store();
         addResults();
+        if (work_.values.tracking != FailureTracking::kOff) traceFailedResults();
         emit();
     }
 
 private:
+    // The failure of a group's old row is retracted with that row.
+    void traceFailedResults()
+    {
+        ValueContext& values = work_.values;
+        const ColumnList& key = settings_.input.key;
+        for (const std::uint32_t place : std::exchange(values.failedResults, {})) {
+            const bool isOld = place < groups_.size();
+            const std::uint32_t row = groups_.lastRows()[place % groups_.size()];
+            std::string text = "an aggregate is out of range for its type";
+            if (!key.empty()) text += ", in the group " + failedRowText(input_, key, row);
+            values.failures.push_back(failureOf(std::move(text), SqlState::kOutOfRange, isOld));
+            values.failures.back().slot = input_.slots[row];
+            if (!isOld) --values.errors.count;
+        }
+    }
+
     void addResults()
     {
         for (std::size_t call = 0; call < results_.size(); ++call)

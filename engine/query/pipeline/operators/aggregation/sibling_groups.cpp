@@ -95,7 +95,7 @@ void SiblingGroups::prepare(const RowBatch& rows, const Take& take) const
     // A filter may guard the projection, so a row that no stage wants is not projected.
     RowBatch projected = rows.select(uniteRowLists(kept, rows.size()));
     projection_->run(projected, shared);
-    if (shared.errors.count > 0) return;
+    if (shared.replacedValues().count > 0) return;
     RowGroups groups(projected.size());
     for (const std::size_t column : input().key)
         groups.divideBy(projected.columns[column]);

@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/operators/joins/join_pairs.h"
 
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/steps/failed_rows.h"
 
 #include <algorithm>
 
@@ -38,9 +39,19 @@ void JoinPairs::keepMatching(const Evaluator& condition)
     RowBatch combined;
     appendColumns(combined);
     combined.origins.resize(rows_.size());
-    ValueContext scratch{.errors = std::move(work_.values.errors)};
+    ValueContext scratch{.errors = std::move(work_.values.errors),
+                         .tracking = work_.values.tracking};
+    const std::vector<std::uint32_t> matching = condition.matches(combined, scratch);
+    if (hasUntracedErrors(scratch)) {
+        combined.origins.clear();
+        combined.endRows(input_, rows_);
+        traceErrors(combined, allColumns(combined.columns.size()),
+                    std::bind_front(&Evaluator::matches, &condition), scratch);
+        std::ranges::move(scratch.failures, std::back_inserter(work_.values.failures));
+    }
+    work_.values.tolerated.add(scratch.tolerated);
     std::size_t count = 0;
-    for (const std::uint32_t pair : condition.matches(combined, scratch)) {
+    for (const std::uint32_t pair : matching) {
         rows_[count] = rows_[pair];
         partnerOf_[count++] = partnerOf_[pair];
     }

@@ -73,7 +73,7 @@ private:
         const Bytes before(isLate ? versions_.at(epochMicrosAt(times, row)) : BytesView());
         const std::optional<std::int64_t> micros = versions_.add(input, row);
         if (isLate && micros && versions_.at(*micros) != before)
-            work_.values.errors.add(
+            work_.values.tolerated.add(
                 "a version has arrived after the watermark, so rows may have been joined without "
                 "it");
     }
