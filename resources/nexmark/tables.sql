@@ -1,4 +1,6 @@
 -- The tables of the Nexmark benchmark, an online auction. `foreshard bench nexmark` generates them.
+SET dialect = 'flink';
+
 CREATE TABLE person (
     id BIGINT, name TEXT, email_address TEXT, credit_card TEXT, city TEXT, state TEXT,
     date_time TIMESTAMP, extra TEXT,

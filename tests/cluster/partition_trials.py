@@ -31,13 +31,13 @@ from trials import asked, spread, tell
 
 INPUTS = 4
 DECLARED = "&partitioned-by=vendorId&partitioner=crc32"
-TOTALS = "SELECT vendorId, count(*) AS reviews, sum(rating) AS stars FROM t GROUP BY vendorId"
+TOTALS = 'SELECT "vendorId", count(*) AS reviews, sum(rating) AS stars FROM t GROUP BY "vendorId"'
 TWO_STAGES = (f"SELECT stars % 10 AS digit, count(*) AS vendors, sum(reviews) AS total "
               f"FROM ({TOTALS}) v GROUP BY stars % 10")
 
 
 def table(uri):
-    return f"CREATE TABLE t (vendorId TEXT, rating BIGINT, n BIGINT) WITH (uri = '{uri}');"
+    return f"""CREATE TABLE t ("vendorId" TEXT, rating BIGINT, n BIGINT) WITH (uri = '{uri}');"""
 
 
 def by_input(lines, keyed):

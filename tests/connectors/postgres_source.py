@@ -90,10 +90,10 @@ class PostgresSourceTest(ProgramTest):
         self.sql("CREATE TABLE t (id int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 1), (2, 2)")
         self.define("SELECT id, v FROM t")
 
-    def define(self, query, *tables, options="", more=""):
+    def define(self, query, *tables, options="", more="", setting=""):
         self.query = query
         self.job = ("--nodes", "1", "--shards", "2", "--query",
-                    self.db.tables(*tables or ["t"], options=options) + more + query)
+                    setting + self.db.tables(*tables or ["t"], options=options) + more + query)
 
     def assert_caught_up(self, *flags):
         """Runs the job to the end, and compares its view with the query in PostgreSQL."""

@@ -137,7 +137,7 @@ class RandomMigrations:
             CREATE TABLE p (LIKE a INCLUDING ALL) PARTITION BY LIST (k);
             CREATE TABLE p0 PARTITION OF p FOR VALUES IN (0)""", schema.writes(draw))
         self.query = schema.query()
-        self.sql_text = (draw.choice(["", "SET dialect = 'postgresql';"])
+        self.sql_text = (draw.choice(["SET dialect = 'flink';", ""])
                          + self.db.tables("a", "p") + self.query)
         return schema
 

@@ -139,6 +139,8 @@ void checkPlanRoundTrip(const sql::Plan& plan)
     FS_CHECK(sql::encodePlan(*decoded) == stored);
 }
 
+constexpr char kFlink[] = "SET dialect = 'flink';";
+
 void runSqlAfter(const Bytes& settings, BytesView input)
 {
     const Result<sql::Plan> plan = sql::compileSql((settings + kFuzzedTable).append(input));
@@ -155,7 +157,7 @@ void runSqlAfter(const Bytes& settings, BytesView input)
 
 sql::Plan planOfQuery(const Bytes& query)
 {
-    sql::Plan plan = sql::compileSql(kFuzzedTable + query).value();
+    sql::Plan plan = sql::compileSql(Bytes(kFlink) + kFuzzedTable + query).value();
     plan.text.clear();
     for (sql::Stage& stage : plan.stages)
         stage.summary.clear();
@@ -265,6 +267,7 @@ Bytes hugeConstantBatch()
 sql::Plan changesPlan(const std::string& keyAndOptions)
 {
     sql::Plan plan = sql::compileSql(
+                         "SET dialect = 'flink';"
                          "CREATE TABLE c (k BIGINT, s TEXT, j JSON, d DECIMAL(9,2), t TIMESTAMP, "
                          "i INTERVAL"
                          + keyAndOptions + "; SELECT * FROM c")
@@ -327,7 +330,7 @@ void runDecodedValue(BytesView text)
     }
 }
 
-void runSqlText(BytesView input) { runSqlAfter({}, input); }
+void runSqlText(BytesView input) { runSqlAfter(kFlink, input); }
 void runPostgresSql(BytesView input) { runSqlAfter("SET dialect = 'postgresql';", input); }
 
 std::vector<Bytes> postgresSqlSeeds()

@@ -12,7 +12,7 @@ from debezium import Debezium, logical_postgres
 from kafka_cluster import QUICK_FAILOVER, KafkaCluster
 from order_job import SEED, report
 from partitioned import PartitionedTest
-from program import rows_of
+from program import FLINK, rows_of
 
 FAULT_COUNT = int(os.environ.get("FORESHARD_FAULTS", 8))
 # Random digits do not compress, so PostgreSQL stores these texts out of line.
@@ -188,7 +188,7 @@ class Types(DebeziumTrial):
                 self.postgres.sql(f"INSERT INTO t VALUES ({first + row}, {', '.join(values)})")
         self.postgres.sql(f"CREATE TABLE t ({theirs})")
         insert(0)
-        self.start("--query", self.start_connect({"t": ours})
+        self.start("--query", FLINK + self.start_connect({"t": ours})
                    + "CREATE MATERIALIZED VIEW v AS SELECT * FROM t")
         texts = ", ".join(f"CASE WHEN c{n} IS NOT NULL THEN {one[2].format(f'c{n}')} END"
                           for n, one in enumerate(TYPES))

@@ -10,6 +10,7 @@ from jvm import Jvm
 from kafka_cluster import KafkaCluster
 from order_job import SEED
 from partitioned import PartitionedTest
+from program import FLINK
 
 COLUMNS = """(customer STRING, shop BIGINT, orders BIGINT, spent DECIMAL(18, 2),
               latest TIMESTAMP(3), first_day DATE, PRIMARY KEY (customer, shop) NOT ENFORCED)"""
@@ -55,7 +56,8 @@ class Flink(PartitionedTest):
         (self.folder / "flink.sql").write_text(flink)
         self.flink.spawn(self.folder / "flink.sql",
                          options=["-Dorg.slf4j.simpleLogger.defaultLogLevel=error"])
-        self.start_cluster("--checkpoints", f"dir:{self.folder}/checkpoints", query=foreshard)
+        self.start_cluster("--checkpoints", f"dir:{self.folder}/checkpoints",
+                           query=FLINK + foreshard)
 
     def send_orders(self, count):
         messages = []

@@ -17,6 +17,7 @@ THOROUGH = os.environ.get("FORESHARD_THOROUGH") == "1"
 # A sanitizer multiplies the program's time and memory. The test presets set this.
 SANITIZED = "FORESHARD_SANITIZED" in os.environ
 SLOWDOWN = 4 if SANITIZED else 1
+FLINK = "SET dialect = 'flink';"
 # No test may ask the metadata service of a cloud instance, also if it is run without ctest.
 os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
 

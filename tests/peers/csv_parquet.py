@@ -30,6 +30,7 @@ def measure(arguments, folder, names, query):
                  f"TO '{file}'")
         costs[kind].append(cost_of(
             arguments.program, "run", "--data", data, "--until-end", "--query",
+            "SET dialect = 'flink';"
             f"CREATE TABLE orders ({columns}) WITH (path = '{file}'); {query}"))
         results.add(output_of(arguments.program, "results", "--data", data))
         shutil.rmtree(data)

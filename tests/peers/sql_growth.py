@@ -8,6 +8,7 @@ from measuring import cost_of, median_cost, parse_arguments, print_row, work_fol
 
 COLUMNS = "id BIGINT, ts TIMESTAMP, shop BIGINT, k BIGINT, v BIGINT, note TEXT"
 TABLES = f"""
+    SET dialect = 'flink';
     CREATE TABLE t ({COLUMNS}, WATERMARK FOR ts AS ts) WITH (path = 't.csv');
     CREATE TABLE shops (shop BIGINT PRIMARY KEY, name TEXT)
       WITH (path = 'shops.jsonl', format = 'debezium-json');

@@ -12,7 +12,7 @@ from measuring import (cost_of, median_cost, output_of, parse_arguments, print_r
                        work_folder)
 import jvm
 import postgres
-from program import reserve_port
+from program import FLINK, reserve_port
 
 DUCKDB = "duckdb==2.0.1"
 ORDER_COLUMNS = {"id": "BIGINT", "ts": "TIMESTAMP", "customer": "TEXT", "product": "BIGINT",
@@ -134,7 +134,7 @@ class Bench:
                  "postgres": f"connector = 'postgres', url = '{self.postgres}'"}
         if target != "view":
             sql += f"CREATE TABLE kept WITH ({sinks[target]});\nINSERT INTO kept "
-        cost = self.run("--query", settings + sql + query)
+        cost = self.run("--query", FLINK + settings + sql + query)
         count = "SELECT count(*) FROM kept"
         if target in ("sqlite", "postgres"):
             ask = self.psql(count) if target == "postgres" else ("sqlite3", self.out / "db", count)

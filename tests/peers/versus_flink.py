@@ -16,6 +16,7 @@ SET 'table.optimizer.agg-phase-strategy' = 'TWO_PHASE';
 """
 TO_FLINK = [
     (r"(?m)^--.*\n", ""),
+    (r"SET dialect.*\n", ""),
     (r"\bTEXT\b", "STRING"),
     (r"\bTIMESTAMP\b", "TIMESTAMP(3)"),
     (r"connector = 'file', format = 'csv', path = '(.*?)\.csv'",

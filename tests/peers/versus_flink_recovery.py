@@ -17,7 +17,7 @@ import urllib.request
 from cpu_group import cpu_seconds
 from kafka_cluster import KafkaCluster
 from measuring import LocalCluster, java_command, output_of, print_row, work_folder
-from program import reserve_port
+from program import FLINK, reserve_port
 from recovery_trials import JOB, PROBES, Orders
 
 MACHINES = 3
@@ -102,7 +102,7 @@ class Foreshard(LocalCluster):
     def __init__(self, cleanups, arguments, brokers):
         kafka = f"connector = 'kafka', brokers = '{brokers}'"
         super().__init__(cleanups, arguments.program,
-                         f"CREATE TABLE {ORDERS} WITH ({kafka}, topic = 'orders');\n"
+                         f"{FLINK} CREATE TABLE {ORDERS} WITH ({kafka}, topic = 'orders');\n"
                          f"CREATE TABLE probes WITH ({kafka}, topic = 'probes');\n{QUERIES}\n")
         self.title, self.checkpoints = "Foreshard", self.folder / "c/checkpoints"
 

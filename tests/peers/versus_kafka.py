@@ -69,7 +69,8 @@ class Bench:
 
     def command(self, job, inputs, output):
         shutil.rmtree(self.folder / "data", ignore_errors=True)
-        return [self.arguments.program, "run", "--query", self.sql(job, inputs, output),
+        return [self.arguments.program, "run", "--query",
+                "SET dialect = 'flink';" + self.sql(job, inputs, output),
                 "--data", self.folder / "data"]
 
     def inputs(self, job):

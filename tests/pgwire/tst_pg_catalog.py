@@ -128,7 +128,7 @@ class Catalog(ServingTest):
                          [(" SELECT (id)\n    FROM orders;",), (" SELECT count(*) FROM orders;",)])
 
     def test_pg_dump_writes_the_views(self):
-        for dialect in "", "SET dialect = 'postgresql';":
+        for dialect in "SET dialect = 'flink';", "":
             with self.subTest(dialect):
                 self.setUp()
                 self.serve_orders(dialect)

@@ -100,8 +100,8 @@ class Comparison(ServingTest):
         self.assertEqual(await ours.fetchval("SELECT '[1]'::jsonb"), [1])
         await asyncio.gather(ours.close(), theirs.close())
 
-    def test_random_parameters_in_the_default_dialect(self):
-        self.serve_rows("")
+    def test_random_parameters_in_the_flink_dialect(self):
+        self.serve_rows("SET dialect = 'flink';")
         asyncio.run(self.compare_random_queries(1))
         self.assertEqual(self.psql("SELECT ARRAY[1, 2]"), "[1,2]\n")
         self.assertEqual(self.rows("SELECT id FROM v WHERE id < %s AND t - %s < now() + %s",

@@ -10,7 +10,7 @@ namespace foreshard::shop_evening {
 std::string sql(const std::string& input)
 {
     return R"(CREATE TABLE events (
-    type TEXT, at TIMESTAMP, customer TEXT, article TEXT, amount DECIMAL(9, 2),
+    type TEXT, at TIMESTAMPTZ, customer TEXT, article TEXT, amount DECIMAL(9, 2),
     WATERMARK FOR at AS at - INTERVAL '1' MINUTE
 ) WITH (connector = 'zmq', endpoint = ')"
            + input + R"(');

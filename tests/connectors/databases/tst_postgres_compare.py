@@ -4,7 +4,7 @@ import shlex
 import unittest
 
 from postgres_source import BANK_TABLES, BANK_TOTALS, PostgresSourceTest
-from program import rows_of
+from program import FLINK, rows_of
 from random_migrations import RECOPY
 
 
@@ -53,7 +53,7 @@ class Compare(PostgresSourceTest):
     def test_migrations_that_the_job_follows_are_compared(self):
         self.sql("""CREATE TYPE mood AS ENUM ('a', 'b');
             ALTER TABLE t ADD m mood DEFAULT 'a', ADD f real DEFAULT 0.5""")
-        self.define("SELECT id, m, f FROM t")
+        self.define("SELECT id, m, f FROM t", setting=FLINK)
         self.assert_caught_up()
         self.sql("ALTER TYPE mood RENAME VALUE 'a' TO 'z'; ALTER TABLE t ALTER f TYPE float8")
         self.assert_caught_up()

@@ -3,7 +3,7 @@ import unittest
 
 from handbook import run_page
 from postgres_source import Database, PostgresSourceTest
-from program import ROOT
+from program import FLINK, ROOT
 
 # The type, a value, and how `results` prints that value.
 VALUES = [
@@ -12,7 +12,8 @@ VALUES = [
     ("float8", "0.30000000000000004", "0.30000000000000004"), ("float4", "NaN", ""),
     ("price", "1.5", "1.50"), ("numeric(3, -2)", "1200", "1200"),
     ("numeric", "123456789012345678901234.000000001", "123456789012345678901234.000000001"),
-    ("text", 'a "b"\n\\', 'a "b"\n\\'), ("char(4)", "ab", "ab"), ("mood", "good", "good"),
+    ("text", 'a "b"\n\\', 'a "b"\n\\'), ("char(4)", "ab", "ab  "),
+    ("mood", "good", "good"),
     ("varchar(40)", "__debezium_unavailable_value", "__debezium_unavailable_value"),
     ("date", "2026-03-01", "2026-03-01"), ("date", "infinity", "9999-12-31"),
     ("time", "10:00:01.000002", "10:00:01.000002"),
@@ -107,7 +108,7 @@ class Rows(PostgresSourceTest):
 
     def test_metadata_describes_the_commit(self):
         self.define("SELECT at, lsn FROM t WHERE id = 3", """t (id INT PRIMARY KEY,
-            at TIMESTAMP METADATA FROM 'source.timestamp',
+            at TIMESTAMPTZ METADATA FROM 'source.timestamp',
             lsn BIGINT METADATA FROM 'source.lsn')""")
         self.finish(*self.job)
         start, first = self.sql("INSERT INTO t VALUES (3) RETURNING "
@@ -121,7 +122,7 @@ class Rows(PostgresSourceTest):
         self.sql("ALTER TABLE t ADD at timestamptz DEFAULT '2020-01-01'")
         self.append("f.csv", "id,at")
         self.define("SELECT v FROM f JOIN t FOR SYSTEM_TIME AS OF f.at ON t.id = f.id",
-                    "t (WATERMARK FOR at AS at)", more="""CREATE TABLE f (id INT, at TIMESTAMP,
+                    "t (WATERMARK FOR at AS at)", more="""CREATE TABLE f (id INT, at TIMESTAMPTZ,
                         WATERMARK FOR at AS at) WITH (path = 'f.csv');""")
         self.finish(*self.job, "--keep-open")
         self.sql("UPDATE t SET v = 5, at = '2020-01-03'")
@@ -158,7 +159,7 @@ class Definitions(PostgresSourceTest):
 
     def test_a_silent_rewrite_copies_only_that_table_again(self):
         self.sql("CREATE TABLE u AS SELECT 1 AS id; ALTER TABLE u REPLICA IDENTITY FULL")
-        self.define("SELECT id, v FROM t JOIN u USING (id)", "t", "u")
+        self.define("SELECT id, v FROM t JOIN u USING (id)", "t", "u", setting=FLINK)
         engine = self.start(*self.job)
         self.wait_for_view()
         self.sql("ALTER TABLE t ALTER v TYPE int USING v * 10")

@@ -48,7 +48,7 @@ class PostgresTime(PostgresSourceTest):
     def test_a_quiet_table_neither_holds_a_file_back_nor_makes_it_late(self):
         self.append("o.csv", "k,ts", "1,2020-02-01")
         self.define(f"SELECT rate {AS_OF}", RATES, more="""CREATE TABLE orders (k INT,
-            ts TIMESTAMP, WATERMARK FOR ts AS ts) WITH (path = 'o.csv', max_future = 'off');""")
+            ts TIMESTAMPTZ, WATERMARK FOR ts AS ts) WITH (path = 'o.csv', max_future = 'off');""")
         self.assertEqual(self.answer(), "7")
         self.append("o.csv", "1,2020-02-02", "1,2020-02-03")
         self.start(*self.job)

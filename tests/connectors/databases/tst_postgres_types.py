@@ -2,6 +2,7 @@
 import unittest
 
 from postgres_source import PostgresSourceTest
+from program import FLINK
 
 SCHEMA = """CREATE EXTENSION citext; CREATE TYPE size AS ENUM ('s', 'm', 'it''s, big');
     CREATE TABLE x (id int PRIMARY KEY, e size, c citext, p interval, ip inet, m money,
@@ -58,11 +59,11 @@ class Types(PostgresSourceTest):
                     self.assertCountEqual(map("|".join, self.results("--view", f"v{n}")[1:]),
                                           expected)
 
-    def test_views_equal_those_of_the_database(self):
-        self.compare_views("")
+    def test_views_equal_those_of_the_database_in_flinks_dialect(self):
+        self.compare_views(FLINK)
 
     def test_views_equal_those_of_the_database_in_its_dialect(self):
-        self.compare_views("SET dialect = 'postgresql';")
+        self.compare_views("")
 
     def test_the_dialect_converts_addresses_and_joins_dimensions(self):
         self.sql("ALTER TABLE x ADD grid int[] DEFAULT '{{1,2}}', ADD line int[] DEFAULT '{3,4}'")
@@ -88,7 +89,7 @@ class Types(PostgresSourceTest):
         function = """CREATE FUNCTION f(i INTERVAL) RETURNS DOUBLE
             AS $$ SELECT extract(day FROM i) $$ LANGUAGE sql;"""
         for value, result in ("f(p)", "30"), ("cardinality(array_agg(DISTINCT p))", "1"):
-            self.define(f"SELECT {value} FROM x WHERE id = 2", "x", more=function)
+            self.define(f"SELECT {value} FROM x WHERE id = 2", "x", more=function, setting=FLINK)
             done = self.finish(*self.job, "--reprocess")
             self.assertEqual(self.results()[1:], [[result]])
         self.assertIn("months of a fixed length", done.stderr)

@@ -35,10 +35,11 @@ Bytes storedMessage()
 // The first column of table p decides the partition.
 sql::Plan partitionedPlan(const std::string& query, int version = 8)
 {
-    sql::Plan plan =
-        sql::compileSql("CREATE TABLE p (k BIGINT, v BIGINT); CREATE TABLE u (k BIGINT, v BIGINT);"
-                        + query)
-            .value();
+    sql::Plan plan = sql::compileSql(
+                         "SET dialect = 'flink';"
+                         "CREATE TABLE p (k BIGINT, v BIGINT); CREATE TABLE u (k BIGINT, v BIGINT);"
+                         + query)
+                         .value();
     for (sql::Stage& stage : plan.stages)
         stage.isRevised = stage.isRevised && version >= 7;
     plan.outputs[0].isConsistent = version >= 8;

@@ -95,6 +95,7 @@ std::unique_ptr<LocalRun> runLocally(const std::string& query, const LocalOption
                                      bool isRevised = true)
 {
     Plan plan = compileSql(
+                    "SET dialect = 'flink';"
                     "CREATE TABLE t (k BIGINT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts - "
                     "INTERVAL '1' SECOND) WITH (uri = 'csv:t.csv');"
                     + query)

@@ -88,6 +88,7 @@ constexpr std::string_view kColumnNames = "kvst";
 constexpr std::array<std::string_view, 5> kWords = {"", "a", "ab", "b",
                                                     "a text longer than sixteen bytes"};
 constexpr const char* kTables =
+    "SET dialect = 'flink';\n"
     "CREATE TABLE a (k BIGINT, v BIGINT, s TEXT, t TIMESTAMP, WATERMARK FOR t AS t);\n"
     "CREATE TABLE l (id BIGINT, w BIGINT) WITH (connector = 'sqlite', path = 'l.db');\n"
     "CREATE TABLE b (k BIGINT, v BIGINT, s TEXT, t TIMESTAMP(3), WATERMARK FOR t AS t - @6);\n"
