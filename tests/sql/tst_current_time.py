@@ -3,7 +3,7 @@ import datetime
 import time
 import unittest
 
-from program import ProgramTest
+from program import FLINK, ProgramTest
 
 TABLE = "CREATE TABLE t (k TEXT, ts TIMESTAMPTZ) WITH (path = 't.csv');"
 POSTGRES = "SET dialect = 'postgresql';" + TABLE
@@ -21,15 +21,15 @@ class CurrentTime(ProgramTest):
     def assert_views_after_expiry(self, head, expected):
         job = "--nodes", 1, "--shards", 1, "--query", head + "".join(
             f"CREATE MATERIALIZED VIEW v{n} AS {query};" for n, query in enumerate(expected))
-        self.assertNotIn("time of arrival", self.finish(*job).stderr)
+        self.finish(*job)
         time.sleep(max(0, self.expiry - time.time()))
         self.finish(*job)
         for n, (query, rows) in enumerate(expected.items()):
             got = sorted(map(",".join, self.results("--view", f"v{n}")[1:]))
             self.assertEqual(" ".join(got), rows, query)
 
-    def test_having_and_on_in_the_default_dialect(self):
-        self.assert_views_after_expiry(TABLE, {
+    def test_having_and_on_in_flinks_dialect(self):
+        self.assert_views_after_expiry(FLINK + TABLE, {
             f"SELECT k FROM t GROUP BY k HAVING max(ts) < {CUTOFF}": "aging old",
             f"SELECT t.k FROM t JOIN t u ON t.k = u.k AND least(t.ts, u.ts) > {CUTOFF}": "new",
             f"SELECT t.k, u.k AS j FROM t LEFT JOIN t u ON t.k = u.k AND u.ts > {CUTOFF}":
@@ -61,10 +61,11 @@ class CurrentTime(ProgramTest):
             self.assertRegex(self.call("explain", "--query", POSTGRES + query, code=2).stderr,
                              r"now\(\).* is not supported")
 
-    def test_the_default_dialect_warns_of_a_time_of_arrival(self):
-        done = self.finish("--query", TABLE + "SELECT k, now() FROM t")
-        self.assertIn("now() is each row's time of arrival", done.stderr)
-        self.assertEqual(len(self.results()), 6)
+    def test_flinks_dialect_selects_the_time_of_arrival(self):
+        start = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(seconds=1)
+        self.finish("--query", FLINK + TABLE + "SELECT k, now() FROM t")
+        self.assertEqual([datetime.datetime.fromisoformat(at) > start
+                          for _, at in self.results()[1:]], [True] * 5)
 
 
 if __name__ == "__main__":

@@ -12,7 +12,7 @@ import unittest
 from unittest import mock
 
 from postgres import Postgres
-from program import THOROUGH, ProgramTest
+from program import FLINK, THOROUGH, ProgramTest
 from random_sql import QUERIES, STAR_QUERIES, Grammar
 
 FIRST, LAST = map(int, os.environ.get("FORESHARD_SEEDS", "1-40" if THOROUGH else "1-3").split("-"))
@@ -66,7 +66,8 @@ class RandomQueries(ProgramTest):
         envelope = ", envelope = 'upsert'" if self.changes else ""
         facts = (f"CREATE TABLE f ({self.grammar.declaration().replace(' PRIMARY KEY', '')}) "
                  "WITH (path = 'f.jsonl');\n") * (self.forms is STAR_QUERIES)
-        job = ("--query", f"{self.setting}{facts}CREATE TABLE t ({self.grammar.declaration()}) "
+        job = ("--query", f"{self.setting or FLINK}{facts}"
+               f"CREATE TABLE t ({self.grammar.declaration()}) "
                f"WITH (path = 't.jsonl'{envelope});\n"
                + "".join(f"CREATE MATERIALIZED VIEW v{n} AS {query};\n"
                          for n, query in enumerate(queries)),

@@ -1,11 +1,10 @@
-"""SET dialect = 'postgresql' gives PostgreSQL's values, and the default dialect warns."""
+"""The dialect postgresql gives PostgreSQL's values."""
 import json
-import re
 import shutil
 import unittest
 
 from postgres import Postgres
-from program import ProgramTest
+from program import FLINK, ProgramTest
 
 SETTING = "SET dialect = 'postgresql';"
 MADRID = "SET TIME ZONE 'Europe/Madrid';"
@@ -100,8 +99,8 @@ class Values(DialectTest):
     def test_aggregates(self):
         self.compare(AGGREGATES, key="count(*)")
 
-    def test_functions_that_need_no_setting(self):
-        self.compare(IN_BOTH_DIALECTS, setting="")
+    def test_functions_that_are_alike_in_flinks_dialect(self):
+        self.compare(IN_BOTH_DIALECTS, setting=FLINK)
 
 
 class Jobs(DialectTest):
@@ -153,27 +152,6 @@ class Jobs(DialectTest):
         self.run_job(job)
         self.assertEqual(self.rows(), [{"n": 1}, {"n": 2}])
         self.assertIn("interval", self.call("explain", "--query", job).stdout)
-
-    def test_stored_job_keeps_its_meaning_until_the_setting_is_added(self):
-        job = TABLE + "SELECT sum(big) / 4 AS share FROM t WHERE id = 4"
-        self.assertIn("drops the fraction", self.run_job(job).stderr)
-        self.assertEqual(self.rows(), [{"share": 0}])
-        self.assertNotIn("fraction", self.run_job(SETTING + job, "--reprocess").stderr)
-        self.assertEqual(self.rows(), [{"share": 0.5}])
-
-    def test_warnings_name_only_the_lines_that_differ(self):
-        differing = ["sum(big) / count(*)", "date_part('month', day) / 3", "(total + 1) / 2",
-                     "day::timestamp AT TIME ZONE 'UTC'", "wall AT TIME ZONE 'UTC'",
-                     "at AT TIME ZONE '+02:00'", "at + INTERVAL '1' DAY", "at::timestamp",
-                     "TIMESTAMP '2026-01-01 10:00+02'"]
-        alike = ["sum(id) / count(*)", "big / 2", "total::numeric / 2", "total::bigint / 2",
-                 "at AT TIME ZONE 'UTC'", "at + INTERVAL '24 hours'", "sum(price) / 2"]
-        job = MADRID + TABLE.replace("\n", "") + (
-            "CREATE VIEW v AS SELECT sum(big) AS total FROM t;") + "".join(
-            f"\nSELECT {one} FROM {'v' if 'total' in one else 't'};" for one in differing + alike)
-        said = self.call("explain", "--query", job).stderr
-        self.assertEqual(re.findall(r"SQL:(\d+):\d+: .*SET dialect", said),
-                         [str(n + 2) for n in range(len(differing))], said)
 
 
 if __name__ == "__main__":

@@ -17,7 +17,7 @@ public:
     {
     }
 
-    // From here on, now() follows the clock in the default dialect too.
+    // From here on, now() follows the clock in Flink's dialect too.
     void useClock() { usesClock_ = true; }
 
     Result<Scalar> bind(const Syntax& node);

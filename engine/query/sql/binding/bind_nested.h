@@ -1,7 +1,7 @@
 #pragma once
 // Binds the syntax that makes arrays and reads the parts of arrays and ROW values.
 //
-// The default dialect has two kinds of parts that remain JSON, because its manual says so: the
+// Flink's dialect has two kinds of parts that remain JSON, because the manual says so: the
 // members of a ROW, and the numbers of a computed array. Their type records what they hold, which
 // comparisons, sorting and aggregates use.
 #include "engine/query/sql/binding/bind_expression.h"
