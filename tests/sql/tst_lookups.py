@@ -5,7 +5,7 @@ import sqlite3
 import unittest
 
 from postgres import Postgres
-from program import ProgramTest, rows_of
+from program import FLINK, ProgramTest, rows_of
 
 JOIN = "JOIN names FOR SYSTEM_TIME AS OF proctime() AS n ON n.id = o.k"
 
@@ -109,7 +109,7 @@ class OfDatabases(OfEveryTable):
         name = f"run{len(list(self.folder.iterdir()))}"
         self.append(f"{name}.jsonl", *(json.dumps({"seq": n, "k": k}) for n, k in enumerate(keys)))
         self.call("run", "--data", name, "--until-end", "--nodes", 1, "--shards", 1, "--query", f"""
-            CREATE TABLE o (seq BIGINT, k {kind}) WITH (path = '{name}.jsonl');
+            {FLINK} CREATE TABLE o (seq BIGINT, k {kind}) WITH (path = '{name}.jsonl');
             CREATE TABLE names (k {kind}, {value}) WITH ({self.options}, table = '{table}');
             SELECT seq, v FROM o LEFT JOIN names n ON n.k = o.k""")
         return [row[1] for row in rows_of(self.call("results", "--data", name).stdout)[1:]]
@@ -130,7 +130,8 @@ class OfDatabases(OfEveryTable):
                 '2024-05-17 10:05:00', '{{"a": 7}}', NULL)""")
         self.append("o.csv", "seq,k,s", f"1,1715940300,{uuid}", "2,1,it's no uuid")
         self.finish(*self.job("""SELECT f, d, b, t, j ->> 'a' AS a, e IS NULL AS e
-            FROM o JOIN names n ON n.id = o.s AND n.t = to_timestamp(k)""", f"id TEXT, {columns}"))
+            FROM o JOIN names n ON n.id = o.s AND n.t = to_timestamp(k)""",
+                              "id TEXT, " + columns.replace("TIMESTAMP", "TIMESTAMPTZ")))
         self.assertEqual(self.results()[1:], [
             ["0.30000000000000004", "1.50", "true", "2024-05-17T10:05:00.000Z", "7", "true"]])
 

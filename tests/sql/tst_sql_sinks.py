@@ -20,7 +20,7 @@ QUERIES = {"keyed": "SELECT k, sum(v) AS n FROM t GROUP BY k HAVING sum(v) % 3 >
            "bag": "SELECT nullif(sum(v) % 5, 0) AS n FROM t GROUP BY k",
            "plain": "SELECT k, v AS n FROM t"}
 TYPES = """SELECT CAST(v AS DECIMAL(9, 2)) AS d, v > 0 AS b, DATE '2026-03-01' AS day,
-    TIMESTAMP '2026-03-01 10:00:00' AS ts, CAST('[1]' AS JSON) AS j, 9007199254740992 + v AS n,
+    TIMESTAMPTZ '2026-03-01 10:00:00' AS ts, CAST('[1]' AS JSON) AS j, 9007199254740992 + v AS n,
     '' AS e, k FROM t"""
 
 
