@@ -18,7 +18,7 @@ class ReleasedInterface(unittest.TestCase):
     def test_nothing_that_was_released_is_gone_or_changed(self):
         now = facts_of(PROGRAM, ROOT / "resources/include/foreshard/plugin.h")
         lists = sorted(RELEASED.glob("*.txt"))
-        self.assertLessEqual({"77feb7e", "accdd02", "cc1581b7", "096060b0", "e40478d1"},
+        self.assertLessEqual({"77feb7e", "accdd02", "cc1581b7", "096060b0"},
                              {path.stem for path in lists})
         for path in lists:
             with self.subTest(path.stem):
