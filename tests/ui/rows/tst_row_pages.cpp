@@ -29,7 +29,7 @@ namespace {
 using Counts = QList<std::uint64_t>;
 
 constexpr const char* kViews = R"(
-CREATE TABLE t (id BIGINT, k TEXT, v BIGINT, ts TIMESTAMP(3),
+CREATE TABLE t (id BIGINT, k TEXT, v BIGINT, ts TIMESTAMPTZ(3),
     WATERMARK FOR ts AS ts - INTERVAL '1' SECOND) WITH (uri = 'csv:t.csv');
 CREATE MATERIALIZED VIEW tens AS SELECT window_start, upper(k) AS k, sum(v) AS n
     FROM tumble(t, ts, INTERVAL '10' SECOND) WHERE v >= 10 GROUP BY window_start, window_end, k;
@@ -47,9 +47,9 @@ CREATE MATERIALIZED VIEW pairs AS SELECT a.v + b.v AS n, a.id FROM t a JOIN t b
 )";
 
 constexpr const char* kJoin = R"(
-CREATE TABLE orders (id BIGINT, region TEXT, ts TIMESTAMP(3),
+CREATE TABLE orders (id BIGINT, region TEXT, ts TIMESTAMPTZ(3),
     WATERMARK FOR ts AS ts - INTERVAL '1' SECOND) WITH (uri = 'nats:%1/ORDERS');
-CREATE TABLE payments (id BIGINT, ts TIMESTAMP(3),
+CREATE TABLE payments (id BIGINT, ts TIMESTAMPTZ(3),
     WATERMARK FOR ts AS ts - INTERVAL '1' SECOND) WITH (uri = 'nats:%1/PAYMENTS');
 CREATE MATERIALIZED VIEW paid AS SELECT o.window_start, o.region, count(*) AS n
     FROM tumble(orders, ts, INTERVAL '10' SECOND) o
