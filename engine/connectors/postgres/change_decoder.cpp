@@ -13,6 +13,12 @@ namespace {
 constexpr std::size_t kFullChunkBytes = 256U << 10U;
 constexpr std::size_t kEventBytesMax = 16U << 20U;  // the highest --record-max
 
+Bytes endOfEvent(Lsn commit, std::int64_t timeMs)
+{
+    return R"(,"source":{"lsn":)" + std::to_string(commit) + R"(,"ts_ms":)" + std::to_string(timeMs)
+           + "}}\n";
+}
+
 }  // namespace
 
 ChangeDecoder::ChangeDecoder(StreamPosition& position, const std::vector<DatabaseTable>& tables,
@@ -27,10 +33,12 @@ ChangeDecoder::ChangeDecoder(StreamPosition& position, const std::vector<Databas
 {
 }
 
-Status ChangeDecoder::beginCopy(std::size_t table, const Begin& snapshot)
+Status ChangeDecoder::beginCopy(std::size_t table, const Begin& snapshot, bool hasVersions)
 {
     if (!transaction_) FS_TRY_STATUS(begin(snapshot));
     position_.floorMs = std::max(position_.floorMs, snapshot.timeMs);
+    const bool isOldest = hasVersions && position_.copies[table].isUnread;
+    eventEnd_ = endOfEvent(transaction_->commit, isOldest ? 0 : position_.floorMs);
     position_.copies[table] = copyOf(tables_[table], 0);
     copied_ = RowForm::ofSnapshot(tables_[table]);
     write(table, nullptr, 't', {}, {});
@@ -91,8 +99,7 @@ Status ChangeDecoder::begin(const Begin& transaction)
     if (transaction_) return invalidStream("a transaction begins within another");
     transaction_ = transaction;
     changes_ = 0;
-    eventEnd_ = R"(,"source":{"lsn":)" + std::to_string(transaction.commit) + R"(,"ts_ms":)"
-                + std::to_string(std::max(transaction.timeMs, position_.floorMs)) + "}}\n";
+    eventEnd_ = endOfEvent(transaction.commit, std::max(transaction.timeMs, position_.floorMs));
     return {};
 }
 

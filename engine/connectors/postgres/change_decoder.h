@@ -20,8 +20,9 @@ public:
     ChangeDecoder(StreamPosition& position, const std::vector<DatabaseTable>& tables, Emit emit,
                   Refresh refresh);
 
-    // Retracts the table's rows. copyRow() then expects the stored columns.
-    Status beginCopy(std::size_t table, const Begin& snapshot);
+    // Retracts the table's rows. copyRow() then expects the stored columns. `hasVersions`: the rows
+    // of the first copy get the time 0, because they also stand for the times before the snapshot.
+    Status beginCopy(std::size_t table, const Begin& snapshot, bool hasVersions = false);
     Status copyRow(std::size_t table, const Tuple& row);
     // REQUIRES: each table without a copy has been copied from the same snapshot.
     Status endCopies();

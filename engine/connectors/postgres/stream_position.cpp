@@ -58,6 +58,7 @@ Bytes StreamPosition::cursorOf(std::size_t table, std::uint32_t dataFormat) cons
 Status StreamPosition::addTable(BytesView cursor)
 {
     TableCopy& copy = copies.emplace_back();
+    copy.isUnread = cursor.empty();
     if (cursor.empty()) return {};
     NumberReader in(cursor);
     const auto read = [&in]<class... Number>(Number&... numbers) {

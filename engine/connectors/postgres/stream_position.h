@@ -31,6 +31,7 @@ struct TableCopy {
     ColumnChecksums stored = {};
     ColumnChecksums used = {};
     std::vector<ColumnBinding> columns = {};
+    bool isUnread = false;  // the job has no rows of the table; not stored
 };
 
 struct StreamPosition {

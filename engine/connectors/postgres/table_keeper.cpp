@@ -159,7 +159,8 @@ Status TableKeeper::copy(Session& session, Lsn lsn, ChangeDecoder& decoder,
     for (std::size_t i = 0; i < tables_.size(); ++i) {
         if (copies_[i].lsn != 0) continue;
         report("copying " + tables_[i].name);
-        FS_TRY_STATUS(decoder.beginCopy(i, {lsn, wholeInteger(ms).value_or(0)}));
+        FS_TRY_STATUS(
+            decoder.beginCopy(i, {lsn, wholeInteger(ms).value_or(0)}, state_.tables[i].hasClock));
         FS_TRY_STATUS(select(session, i, "",
                              [&decoder, i](const Tuple& row) { return decoder.copyRow(i, row); }));
     }

@@ -370,6 +370,7 @@ SqlTable pipelineTable(const OperatorLayout& rows, const std::string& name, bool
     for (const OutputColumn& column : rows.columns) {
         const bool primary = column.primary && !log;
         table.columns.push_back({column.name, Origin::kCell, column.type, column.place, primary});
+        table.columns.back().hasFixedScale = column.scale != UINT8_MAX;
         if (primary && (column.type == CellType::kText || column.type == CellType::kJson))
             table.wholeKeys.push_back(
                 {"_whole_" + column.name, Origin::kWholeKey, CellType::kText, column.place});
@@ -404,11 +405,28 @@ std::vector<SqlStatement> pipelineStatements(const SqlTable& table,
 
 SqlValue pipelineValue(const SqlTable::Column& column, const Cell& cell)
 {
-    // SQLite would round a text to 15 digits, which merges keys. It keeps this form as a BLOB.
-    const auto* const number = std::get_if<LongNumber>(&cell);
-    if (number != nullptr && (column.primary || number->text.find('.') > DBL_DIG + 1))
-        return SqlTypedText{nativeTypeOf(CellType::kDecimal), std::string(number->text)};
+    // SQLite keeps this form as a BLOB.
+    if (exceedsReal(column, cell))
+        return SqlTypedText{nativeTypeOf(CellType::kDecimal), csvCell(cell)};
     return valueOf(cell, column.type);
+}
+
+bool exceedsReal(const SqlTable::Column& column, const Cell& cell)
+{
+    constexpr std::int64_t kRealEnd = 1'000'000'000'000'000;
+    constexpr std::size_t kQuotientDigitsMax = 20;
+    const auto* const exact = std::get_if<ExactNumber>(&cell);
+    const auto* const number = std::get_if<LongNumber>(&cell);
+    if (number != nullptr && (column.primary || number->text.find('.') > DBL_DIG + 1)) return true;
+    if (number == nullptr
+        && (exact == nullptr || exact->scale == 0 || std::abs(exact->digits) < kRealEnd))
+        return false;
+    std::string digits = csvCell(cell);
+    std::erase(digits, '.');
+    digits.erase(0, digits.find_first_of("123456789"));
+    // A quotient is not exact anyway, and is more useful as a number.
+    return digits.find_last_not_of('0') + 1
+           > (column.hasFixedScale || exact != nullptr ? DBL_DIG : kQuotientDigitsMax);
 }
 
 std::vector<SqlValue> pipelineValues(const SqlTable& table, const RowChange& change)

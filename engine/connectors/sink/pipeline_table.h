@@ -14,6 +14,8 @@ std::vector<SqlStatement> pipelineStatements(const SqlTable& table,
                                              const SqlDialect& dialect);
 // Without the shortening of a key.
 SqlValue pipelineValue(const SqlTable::Column& column, const Cell& cell);
+// Whether the cell is a decimal that must not become a REAL of SQLite, which has 15 digits.
+bool exceedsReal(const SqlTable::Column& column, const Cell& cell);
 std::vector<SqlValue> pipelineValues(const SqlTable& table, const RowChange& change);
 
 }  // namespace foreshard

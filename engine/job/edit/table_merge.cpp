@@ -101,6 +101,7 @@ std::vector<std::string> namesAt(const ColumnList& columns, const SourceTable& t
 std::uint8_t declaredDigits(const SourceTable& table, std::size_t column)
 {
     if (!table.rules || column >= table.rules->timeDigits.size()) return 0;
+    if (!table.columns[column].type.isTemporal()) return 0;
     return table.rules->timeDigits[column];
 }
 

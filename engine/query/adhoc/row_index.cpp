@@ -1,6 +1,7 @@
 #include "engine/query/adhoc/row_index.h"
 
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 
 namespace foreshard::sql {
 namespace {
@@ -27,6 +28,16 @@ void mergeChange(BytesView& old, CountedRow change, Bytes& merged)
 }
 
 }  // namespace
+
+Bytes normalKeyOf(RowBatch row, const ColumnList& key)
+{
+    ValueContext context;
+    for (const std::size_t column : key)
+        normalizeColumn(row.columns[column], context, true);
+    Bytes packed;
+    packRow(row, 0, key, packed);
+    return packed;
+}
 
 RowIndex::Edit RowIndex::merge(const CountedRows& changes) const
 {
@@ -73,7 +84,7 @@ void RowIndex::find(const Output& view, BytesView key, PageWriter& out) const
         unpackRow(packed, cells.columns);
         Bytes found;
         packRow(cells, 0, view.primaryKey, found);
-        if (found == key) out.add(row);
+        if (found == key || normalKeyOf(cells, view.primaryKey) == key) out.add(row);
     }
 }
 

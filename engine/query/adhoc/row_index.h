@@ -6,6 +6,10 @@
 
 namespace foreshard::sql {
 
+// The packed key of the only row, in a form that is the same for equal values, such as the
+// intervals '1 month' and '30 days'.
+Bytes normalKeyOf(RowBatch row, const ColumnList& key);
+
 class RowIndex {
 public:
     struct Edit {
@@ -21,7 +25,7 @@ public:
 
     const RowPages& pages() const { return pages_; }
     std::size_t bytes() const { return bytes_; }
-    // Adds the rows with this packed primary key.
+    // Adds the rows with this packed primary key, or with this normalKeyOf().
     void find(const Output& view, BytesView key, PageWriter& out) const;
 
 private:

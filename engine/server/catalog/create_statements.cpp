@@ -9,6 +9,7 @@
 #include "engine/server/catalog/job_replacement.h"
 #include "engine/server/catalog/row_builder.h"
 #include "engine/server/catalog/statements.h"
+#include "engine/server/catalog/time_constants.h"
 #include "engine/server/pgwire/resolve_names.h"
 #include "engine/server/pgwire/values.h"
 #include "engine/server/views/view_messages.h"
@@ -242,7 +243,13 @@ private:
         object_.definition = textOf(columns);
         FS_TRY_STATUS(readWithClause());
         FS_TRY_STATUS(in_.expectEnd());
-        if (options_.empty()) return definePushedTable(columns);
+        if (options_.empty()) {
+            FS_TRY_STATUS(definePushedTable(columns));
+            const auto isValid = [this](const Tokens& list) { return checkDefaults(list).ok(); };
+            object_.definition =
+                textOf(withBoundTimes(columns, scope_.context.settings.zone(), isValid));
+            return {};
+        }
         object_.options = optionsText(options_);
         addCalledFunctions(columns);
         const Result<sql::Output> source = shapeInJob();
@@ -256,6 +263,17 @@ private:
         return setShape(declaredShape(object_.definition, kJobDialect));
     }
 
+    Status checkDefaults(const Tokens& list) const
+    {
+        FS_TRY(const TableColumns table, TableColumns::read(list));
+        for (const ColumnDefinition& column : table.columns)
+            if (column.initial.size() > 1)
+                FS_TRY_STATUS(scope_.select(
+                    (QueryWriter(at_.at) << "SELECT" << castTo(column, column.initial)).take(),
+                    false));
+        return {};
+    }
+
     Status definePushedTable(const Tokens& list)
     {
         FS_TRY_STATUS(scope_.cluster.streams());
@@ -265,12 +283,9 @@ private:
             if (!RowCodec::isStorableName(column.name.text))
                 return refusedAt(column.name.at, "the column name '" + column.name.text + '\'',
                                  "rename it");
-            if (column.initial.size() > 1)
-                FS_TRY_STATUS(scope_.select(
-                    (QueryWriter(at_.at) << "SELECT" << castTo(column, column.initial)).take(),
-                    false));
             addCalledFunctions(column.initial);
         }
+        FS_TRY_STATUS(checkDefaults(list));
         object_.stream = SystemRandom().next() | 1U;
         FS_TRY_STATUS(setShape(declaredShape(table.withoutDefaults, kJobDialect)));
         if (shapeOf(object_).columns.size() == table.columns.size()) return {};
@@ -346,6 +361,11 @@ private:
         FS_TRY_STATUS(setQuery(query));
         if (object_.kind != ObjectKind::kView) return planJob();
         Result<SelectedRows> described = scope_.select(query, false);
+        const auto isValid = [&](const Tokens& other) {
+            if (described.ok()) return scope_.select(other, false).ok();
+            return setQuery(other).ok() && shapeInJob().ok();
+        };
+        FS_TRY_STATUS(setQuery(withBoundTimes(query, scope_.context.settings.zone(), isValid)));
         // Only a job can read a table with a connector.
         if (!described.ok()) {
             const Result<sql::Output> inJob = shapeInJob();

@@ -25,7 +25,7 @@ Result<ColumnDefinition> readColumn(const Tokens& element, QueryWriter& kept)
     FS_TRY_STATUS(in.name());
     column.type = in.takeUntil(constraints);
     // As in PostgreSQL, the column keeps months.
-    if (column.type.size() == 2 && column.type[0].is("interval"))
+    if (column.type[0].is("interval") && (column.type.size() == 2 || column.type[1].is("[")))
         column.type[0].text = column.type[0].sql = "calendar_interval";
     kept << Tokens{column.name, {}} << column.type;
     while (!in.isAtEnd()) {
@@ -130,8 +130,11 @@ Result<TableColumns> TableColumns::read(const Tokens& list)
     bool isFirst = true;
     for (const Tokens& element : splitAtCommas(list)) {
         if (!std::exchange(isFirst, false)) kept << ",";
-        if (pg::isAnyOf(element[0], {"primary", "constraint", "unique", "check", "foreign", "like"})
-            || StatementReader(element).accept({"watermark", "for"})) {
+        const bool isWatermark = StatementReader(element).accept({"watermark", "for"});
+        if (isWatermark) table.eventTime = element[2].text;
+        if (isWatermark
+            || pg::isAnyOf(element[0],
+                           {"primary", "constraint", "unique", "check", "foreign", "like"})) {
             kept << element;
             continue;
         }

@@ -38,6 +38,7 @@ struct TableColumns {
 
     std::vector<ColumnDefinition> columns = {};
     std::string withoutDefaults = {};  // the list as the planner takes it
+    std::string eventTime = {};        // the column of WATERMARK FOR
 };
 
 // Has no columns if the object has none.

@@ -2,6 +2,7 @@
 
 #include "engine/common/base/letter_case.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/scalar/value_input.h"
 
 namespace foreshard::catalog {
 namespace {
@@ -20,11 +21,12 @@ bool differsForEachRow(const Tokens& expression)
 
 Tokens castTo(const ColumnDefinition& column, const Tokens& expression)
 {
-    const bool isText =
-        pg::isAnyOf(column.type[0], {"varchar", "char", "character", "bpchar"})
-        && std::ranges::none_of(column.type, [](const Token& one) { return one.is("["); });
+    Tokens type = column.type;
+    if (pg::isAnyOf(type[0], {"varchar", "char", "character", "bpchar"}))
+        type =
+            tokensOf(pg::findWord(type, 0, {"[", "array"}) + 1 < type.size() ? "text[]" : "text");
     QueryWriter cast(expression[0].at);
-    cast << "CAST((" << expression << ") AS" << (isText ? tokensOf("text") : column.type) << ")";
+    cast << "CAST((" << expression << ") AS" << type << ")";
     return cast.take();
 }
 
@@ -42,6 +44,10 @@ Result<RowBuilder> RowBuilder::of(const CatalogObject& table,
     builder.defaults_.resize(builder.columns_.size());
     for (const std::size_t column : builder.codec_.table().primaryKey)
         builder.columns_[column].isRequired = true;
+    // Jobs reject a row without its event time, unless it is a change of a key.
+    for (ColumnDefinition& column : builder.columns_)
+        if (!builder.codec_.hasKey() && sameName(column.name.text, list.eventTime))
+            column.isRequired = true;
     for (ColumnDefinition& column : builder.columns_)
         for (Tokens* const stored : {&column.type, &column.initial})
             for (Token& token : *stored)
@@ -91,18 +97,19 @@ std::optional<Result<Bytes>> RowBuilder::cellOfLiteral(std::size_t column,
     if (literal.is("null")) return codec_.nullCell(column);
     const bool isString = literal.kind == Token::Kind::kString;
     const bool isParameter = isString && literal.sql.starts_with('(');
-    if ((isString || literal.kind == Token::Kind::kNumber)
-        && codec_.isNumberForTime(column, literal.text))
-        return sql::planner::located(literal.at, codec_.cellOfText(column, literal.text, {}));
+    if (literal.kind == Token::Kind::kNumber && sql::isNumberForTime(literal.text, type))
+        return errorAt(literal, SqlState::kDatatypeMismatch,
+                       "column \"" + columns_[column].name.text + "\" cannot hold a number",
+                       "write the time as text, or use to_timestamp()");
     const bool isPlain =
-        (isString && literal.sql.starts_with('\''))
+        (isString && (literal.sql.starts_with('\'') || sql::isNumberForTime(literal.text, type)))
         || (type.isNumber() && (isParameter || literal.kind == Token::Kind::kNumber))
         || (type.kind == sql::TypeKind::kBoolean && pg::isAnyOf(literal, {"true", "false"}));
     if (!isPlain) return std::nullopt;
     Result<Bytes> cell = codec_.cellOfText(column, (isNegative ? "-" : "") + literal.text,
                                            scope_->context.settings.zone());
     if (cell.ok()) return cell;
-    if (isString && !isParameter && !type.isTemporal())
+    if (isString && (!isParameter || type.isTemporal()))
         return sql::planner::located(literal.at, cell.error());
     return std::nullopt;
 }

@@ -10,13 +10,25 @@ struct CopyFormat {
     bool isCsv = false;
     bool isBinary = false;
     bool hasHeader = false;
-    // Only of input.
+    // Output has only the defaults of these.
     std::optional<char> delimiter = {};
     std::optional<std::string> null = {};
+    std::optional<std::string> defaultMark = {};
+    char quote = '"';
+    std::optional<char> escape = {};  // nothing: the quote
+    bool matchesHeader = false;
+    std::optional<std::string> encoding = {};
+    // Names of columns, or one "*".
+    std::vector<std::string> forceNull = {};
+    std::vector<std::string> forceNotNull = {};
 
+    std::string nullOrDefault() const { return null.value_or(isCsv ? "" : "\\N"); }
     char delimiterOrDefault() const { return delimiter.value_or(isCsv ? ',' : '\t'); }
 };
 Result<CopyFormat> readCopyOptions(const Tokens& words, std::size_t first, bool isInput);
+
+// Removes what follows a backslash in the text form. REQUIRES: `data` is not empty.
+char takeCopyEscape(BytesView& data);
 
 struct CopyStatement {
     Tokens query = {};

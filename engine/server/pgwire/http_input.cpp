@@ -100,15 +100,34 @@ struct HttpUpload {
     std::optional<HttpReply> failure;  // is sent after the rest of the body
 };
 
-// Nothing: the type is not supported.
+// Of "text/csv; name=value". Empty if there is none.
+std::string parameterOfType(std::string contentType, const std::string& name)
+{
+    std::erase_if(contentType, [](char c) { return c == ' ' || c == '\t' || c == '"'; });
+    const std::size_t at = contentType.find(';' + name + '=');
+    if (at == std::string::npos) return {};
+    const std::string rest = contentType.substr(at + name.size() + 2);
+    return rest.substr(0, rest.find(';'));
+}
+
+// Nothing: the type or its charset is not supported.
 std::optional<RowInput> inputOfType(const std::string& contentType)
 {
-    const std::string type = lowerCase(contentType.substr(0, contentType.find_first_of("; ")));
+    const std::string type = contentType.substr(0, contentType.find_first_of("; "));
+    RowInput input{.isJson = type == "application/json" || type == "application/x-ndjson"
+                             || type == "application/jsonl"};
     if (type == "text/csv")
-        return RowInput{.format = {.isCsv = true, .hasHeader = true}, .isHeaderBinding = true};
-    if (type == "application/json" || type == "application/x-ndjson" || type == "application/jsonl")
-        return RowInput{.isJson = true};
-    return std::nullopt;
+        input = {.format = {.isCsv = true,
+                            .hasHeader = parameterOfType(contentType, "header") != "absent"},
+                 .isHeaderBinding = true};
+    else if (!input.isJson)
+        return std::nullopt;
+    const std::string charset = parameterOfType(contentType, "charset");
+    if (charset.empty() || charset == "us-ascii") return input;
+    const Result<ClientEncoding> encoding = ClientEncoding::named(charset);
+    if (!encoding.ok()) return std::nullopt;
+    input.format.encoding = encoding->name();
+    return input;
 }
 
 class HttpDaemon final : public HttpInput {
@@ -214,11 +233,13 @@ private:
             return refusalOf(403, "this login is read-only: log in as a user of --pg-operators");
         if (!path.starts_with(kTablesPath)) return refusalOf(404, "use POST /tables/NAME");
         if (method != "POST") return refusalOf(405, "use POST");
-        std::optional<RowInput> input = inputOfType(headerOf(connection, "Content-Type"));
-        if (!input || !headerOf(connection, "Content-Encoding").empty())
+        std::optional<RowInput> input =
+            inputOfType(lowerCase(headerOf(connection, "Content-Type")));
+        const std::string coding = headerOf(connection, "Content-Encoding");
+        if (!input || (!coding.empty() && !sameName(coding, "identity")))
             return refusalOf(415,
-                             "set Content-Type to application/json or text/csv, and do not "
-                             "compress the body");
+                             "set Content-Type to application/json or text/csv with a charset such "
+                             "as utf-8, and do not compress the body");
         const std::string name = path.substr(kTablesPath.size());
         const std::size_t dot = name.find('.');
         input->table = {name.substr(0, dot)};

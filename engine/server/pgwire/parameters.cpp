@@ -3,6 +3,7 @@
 #include "engine/connectors/format/utf8.h"
 #include "engine/query/pipeline/scalar/result_types.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/scalar/value_input.h"
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/server/pgwire/values.h"
 
@@ -37,7 +38,8 @@ bool isValueOf(const std::string& text, sql::DataType type)
 {
     sql::RowBatch row(sql::Fields{{"", type}});
     sql::ValueContext values;
-    return sql::appendParsedValue(row.columns[0], text, values);
+    return sql::appendParsedValue(row.columns[0], text, values)
+           || sql::appendInputValue(row.columns[0], text, {}, values);
 }
 
 // The type that the literal is cast to. Empty: it adapts to its context.

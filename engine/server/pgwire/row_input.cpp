@@ -1,6 +1,5 @@
 #include "engine/server/pgwire/row_input.h"
 
-#include "engine/common/base/hex.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/sql_state.h"
@@ -22,60 +21,56 @@ Error malformedInput(const std::string& problem, const std::string& advice)
                           Error{Errc::kInvalid, problem}.withAdvice(advice));
 }
 
-// Removes a line break, if the data begins with one or is empty.
-bool takeLineEnd(BytesView& data)
-{
-    const std::size_t size = data.starts_with("\r\n") ? 2 : data.starts_with('\n') ? 1 : 0;
-    data.remove_prefix(size);
-    return size > 0 || data.empty();
-}
-
 bool endsField(BytesView data, char delimiter)
 {
-    return data.empty() || data[0] == delimiter || data[0] == '\n' || data.starts_with("\r\n");
+    return data.empty() || data[0] == delimiter || data[0] == '\n' || data[0] == '\r';
 }
 
-// After a backslash.
-char takeEscape(BytesView& data)
-{
-    const bool isHex = data[0] == 'x' && data.size() > 1
-                       && std::isxdigit(static_cast<unsigned char>(data[1])) != 0;
-    const BytesView digits = kHexDigits.substr(0, isHex ? 16 : 8);
-    std::size_t code = 0;
-    std::size_t used = isHex ? 1 : 0;
-    for (; used < std::min<std::size_t>(3, data.size()); ++used) {
-        const auto lower = static_cast<char>(std::tolower(static_cast<unsigned char>(data[used])));
-        if (digits.find(lower) == BytesView::npos) break;
-        code = code * digits.size() + digits.find(lower);
-    }
-    const std::size_t control = BytesView("bfnrtv").find(data[0]);
-    const char plain = control == BytesView::npos ? data[0] : "\b\f\n\r\t\v"[control];
-    data.remove_prefix(std::max<std::size_t>(used, 1));
-    return used > 0 ? static_cast<char>(code) : plain;
-}
+struct InputField {
+    InputValue value;
+    BytesView written;  // empty in the binary form
+};
 
 // In COPY, as in PostgreSQL, a quote may also open in the middle of a field.
-Result<InputValue> takeField(BytesView& data, const CopyFormat& format, bool isCopy)
+Result<InputField> takeField(BytesView& data, const CopyFormat& format, bool isCopy)
 {
-    const BytesView written = data;
-    InputValue value{InputKind::kText};
+    const BytesView start = data;
+    const char escape = format.escape.value_or(format.quote);
+    std::string text;
     bool isQuoted = false;
     while (!data.empty() && (isQuoted || !endsField(data, format.delimiterOrDefault()))) {
         const char c = data[0];
         data.remove_prefix(1);
-        if (!format.isCsv || c != '"' || (!isCopy && written[0] != '"')) {
-            value.text += !format.isCsv && c == '\\' && !data.empty() ? takeEscape(data) : c;
-        } else if (isQuoted && data.starts_with('"')) {
-            value.text += c;
+        if (isQuoted && c == escape && (data.starts_with(format.quote) || data.starts_with(c))) {
+            text += data[0];
             data.remove_prefix(1);
-        } else {
+        } else if (format.isCsv && c == format.quote && (isCopy || start[0] == c)) {
             isQuoted = !isQuoted;
+        } else {
+            text += !format.isCsv && c == '\\' && !data.empty() ? takeCopyEscape(data) : c;
         }
     }
     if (isQuoted) return malformedInput("a quote does not end", "double each quote in a value");
-    const bool isNull = written.substr(0, written.size() - data.size())
-                        == format.null.value_or(format.isCsv ? "" : "\\N");
-    return isNull ? InputValue{InputKind::kNull} : value;
+    return InputField{{InputKind::kText, std::move(text)},
+                      start.substr(0, start.size() - data.size())};
+}
+
+bool namesColumn(const std::vector<std::string>& names, const sql::Field& column)
+{
+    return std::ranges::any_of(names, [&column](const std::string& name) {
+        return name == "*" || sameName(name, column.name);
+    });
+}
+
+InputKind kindOfField(const InputField& field, const CopyFormat& format, const sql::Field& column)
+{
+    if (format.isBinary) return field.value.kind;
+    if (field.written == format.defaultMark) return InputKind::kDefault;
+    const std::string null = format.nullOrDefault();
+    const bool isNull = field.written == null
+                            ? !namesColumn(format.forceNotNull, column)
+                            : field.value.text == null && namesColumn(format.forceNull, column);
+    return isNull ? InputKind::kNull : InputKind::kText;
 }
 
 // An object or array may be followed directly by the next one.
@@ -118,13 +113,19 @@ public:
             return malformedInput("the data lacks the binary header", "use FORMAT csv or text");
         }
         if (data_.starts_with("\xEF\xBB\xBF")) data_.remove_prefix(3);
-        if (!input_.format.hasHeader || data_.empty()) return {};
-        FS_TRY(const InputRow names, takeLine());
+        if (!input_.format.hasHeader || data_.empty() || endMarkerBytes() > 0) return {};
+        FS_TRY(const std::vector<InputField> names, takeLine());
+        const auto isName = [](const InputField& field, const sql::Field& column) {
+            return field.value.text == column.name;
+        };
+        if (input_.format.matchesHeader && !std::ranges::equal(names, columns_, isName))
+            return malformedInput("it does not have the names of the columns",
+                                  "list the columns in the order of the header");
         if (input_.isHeaderBinding) places_.clear();
         for (std::size_t i = 0; input_.isHeaderBinding && i < names.size(); ++i) {
-            FS_TRY(const std::size_t place, placeOf(names[i].text));
+            FS_TRY(const std::size_t place, placeOf(names[i].value.text));
             if (std::ranges::count(places_, place) > 0)
-                return malformedInput("column \"" + names[i].text + "\" is named twice",
+                return malformedInput("column \"" + names[i].value.text + "\" is named twice",
                                       "remove one");
             places_.push_back(place);
         }
@@ -137,24 +138,47 @@ public:
         if (input_.isJson) return nextObject();
         if (input_.isHeaderBinding && places_.size() > 1)
             data_.remove_prefix(std::min(data_.find_first_not_of("\r\n"), data_.size()));
-        if (data_.empty() || isEndMarker()) return std::optional<InputRow>();
-        FS_TRY(InputRow fields, input_.format.isBinary ? takeBinaryRow() : takeLine());
+        if (const std::size_t marker = endMarkerBytes(); marker > 0 || data_.empty()) {
+            if (data_.find_first_not_of("\r\n", marker) == BytesView::npos)
+                return std::optional<InputRow>();
+            return malformedInput("more data follows the end marker",
+                                  "remove the marker, or quote it if it is a value");
+        }
+        FS_TRY(std::vector<InputField> fields,
+               input_.format.isBinary ? takeBinaryRow() : takeLine());
         if (fields.size() != places_.size())
             return malformedInput("it has " + std::to_string(fields.size()) + " values for "
                                       + std::to_string(places_.size()) + " columns",
                                   "check the delimiter and the list of columns");
         InputRow row(columns_.size());
-        for (std::size_t i = 0; i < fields.size(); ++i)
-            row[places_[i]] = std::move(fields[i]);
+        for (std::size_t i = 0; i < fields.size(); ++i) {
+            fields[i].value.kind = kindOfField(fields[i], input_.format, columns_[places_[i]]);
+            row[places_[i]] = std::move(fields[i].value);
+        }
         return std::optional(std::move(row));
     }
 
 private:
-    bool isEndMarker() const
+    // 0 if the data does not begin with one.
+    std::size_t endMarkerBytes() const
     {
-        if (input_.format.isBinary) return data_ == kBinaryCopyEnd;
-        return !input_.isHeaderBinding
-               && (data_ == "\\." || data_ == "\\.\n" || data_ == "\\.\r\n");
+        const bool isMarker = input_.format.isBinary
+                                  ? data_.starts_with(kBinaryCopyEnd)
+                                  : !input_.isHeaderBinding && data_.starts_with("\\.")
+                                        && endsField(data_.substr(2), '\n');
+        return isMarker ? 2 : 0;
+    }
+
+    // The first line decides whether a carriage return alone ends a line.
+    Status takeLineEnd()
+    {
+        const bool isReturn = data_.starts_with('\r') && !data_.starts_with("\r\n");
+        data_.remove_prefix(data_.starts_with("\r\n") ? 2 : 1);
+        if (std::exchange(endsWithReturn_, isReturn).value_or(isReturn) == isReturn) return {};
+        return malformedInput("it has another kind of line break than the first line",
+                              input_.format.isCsv
+                                  ? "quote a value with a carriage return or newline"
+                                  : R"(write a carriage return as \r, a newline as \n)");
     }
 
     Result<std::size_t> placeOf(const std::string& name) const
@@ -170,27 +194,32 @@ private:
                 "correct the name, or remove the value"));
     }
 
-    Result<InputRow> takeLine()
+    Result<std::vector<InputField>> takeLine()
     {
-        InputRow fields;
+        std::vector<InputField> fields;
         while (fields.size() <= sql::planner::kRowColumnsMax) {
             FS_TRY(fields.emplace_back(), takeField(data_, input_.format, !input_.isHeaderBinding));
-            if (takeLineEnd(data_)) break;
+            if (data_.empty()) break;
+            if (data_[0] != input_.format.delimiterOrDefault()) {
+                FS_TRY_STATUS(takeLineEnd());
+                break;
+            }
             data_.remove_prefix(1);
         }
         return fields;
     }
 
-    Result<InputRow> takeBinaryRow()
+    Result<std::vector<InputField>> takeBinaryRow()
     {
         BodyReader body(data_);
-        InputRow fields(std::min(body.count(), columns_.size() + 1), {InputKind::kNull});
+        std::vector<InputField> fields(std::min(body.count(), columns_.size() + 1),
+                                       {{InputKind::kNull}, {}});
         for (std::size_t i = 0; i < std::min(fields.size(), columns_.size()); ++i) {
             const std::optional<BytesView> value = body.value();
             if (!value) continue;
             const std::int64_t oid = wireTypeOf(columns_[i].type, sql::SqlDialect::kPostgres).oid;
-            fields[i].kind = InputKind::kText;
-            FS_TRY(fields[i].text, textOfBinary(*value, oid));
+            fields[i].value.kind = InputKind::kText;
+            FS_TRY(fields[i].value.text, textOfBinary(*value, oid));
         }
         data_ = body.rest();
         if (!body.ok()) return malformedInput("it is incomplete", "send all of its values");
@@ -229,6 +258,7 @@ private:
     BytesView data_;
     const sql::Fields& columns_;
     sql::ColumnList places_;  // of the fields of a line
+    std::optional<bool> endsWithReturn_;
     JsonItems array_{BytesView()};
     sql::json::Validator validator_;
 };
@@ -257,6 +287,19 @@ Result<RowInput> readCopyFromStatement(const Tokens& words)
 Status readInputRows(const RowInput& input, BytesView data, const sql::Fields& columns,
                      const TakeInputRow& take)
 {
+    Bytes decoded;
+    if (input.format.encoding.value_or("UTF8") != "UTF8" && !input.format.isBinary) {
+        FS_TRY(const ClientEncoding encoding, ClientEncoding::named(*input.format.encoding));
+        FS_TRY(decoded, encoding.decoded(data));
+        data = decoded;
+    }
+    for (const auto* const names : {&input.format.forceNull, &input.format.forceNotNull})
+        for (const std::string& name : *names)
+            if (std::ranges::none_of(columns, std::bind_front(namesColumn, std::vector{name})))
+                return sql::withState(
+                    sql::SqlState::kUndefinedColumn,
+                    Error{Errc::kInvalid, "COPY has no column \"" + readable(name) + '"'}
+                        .withAdvice("correct FORCE_NULL or FORCE_NOT_NULL"));
     InputReader reader(input, data, columns);
     FS_TRY_STATUS(reader.readHeader().during("the header"));
     for (std::uint64_t number = 1;; ++number) {

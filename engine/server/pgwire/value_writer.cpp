@@ -1,7 +1,9 @@
 #include "engine/server/pgwire/value_writer.h"
 
 #include "engine/connectors/format/utf8.h"
+#include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/pipeline/scalar/json/json_view.h"
+#include "engine/query/pipeline/scalar/postgres_text.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/sql_state.h"
@@ -76,7 +78,7 @@ private:
             for (sql::json::Items items(part); items.next();)
                 inner.push_back(items.value());
             if (!part.starts_with('[') || inner.size() != before + size
-                || sizes_.size() == kDimensionsMax)
+                || sizes_.size() == sql::kArrayDimensionsMax)
                 return irregular();
         }
         sizes_.push_back(size);
@@ -95,8 +97,13 @@ private:
 
 Status ValueWriter::writeText(Bytes& out, const sql::Column& column) const
 {
-    if (!column.type.isArray() || !wireTypeOf(column.type, dialect_).isArray) {
-        appendTextValue(out, column, settings_.zone());
+    const SentType type =
+        column.type.kind == sql::TypeKind::kJson ? wireTypeOf(column.type, dialect_) : SentType();
+    if (!type.isArray) {
+        if (type.oid == kRecordOid)
+            sql::appendPostgresText(out, sql::Operand::of(column), 0, settings_.zone());
+        else
+            appendTextValue(out, column, settings_.zone());
         return {};
     }
     FlatArray array(column);
@@ -109,7 +116,7 @@ Status ValueWriter::writeText(Bytes& out, const sql::Column& column) const
             out += "NULL";
         } else {
             Bytes text;
-            appendTextValue(text, *element, settings_.zone());
+            FS_TRY_STATUS(writeText(text, *element));
             appendArrayElement(out, text);
         }
         out.append(array.bracesBefore(i + 1), '}');
@@ -117,9 +124,26 @@ Status ValueWriter::writeText(Bytes& out, const sql::Column& column) const
     return {};
 }
 
+Status ValueWriter::writeBinaryRecord(Bytes& out, const sql::Column& column) const
+{
+    sql::ValueContext context;
+    const std::vector<sql::Column> members =
+        sql::membersOfRecord(column.texts[0], column.type, context);
+    putNumber(out, 4, members.size());
+    for (const sql::Column& member : members) {
+        Bytes value;
+        if (!member.isNullAt(0)) FS_TRY_STATUS(writeBinary(value, member));
+        putNumber(out, 4, wireTypeOf(member.type, dialect_).oid);
+        putNumber(out, 4, member.isNullAt(0) ? SIZE_MAX : value.size());
+        out += value;
+    }
+    return {};
+}
+
 Status ValueWriter::writeBinary(Bytes& out, const sql::Column& column) const
 {
     const SentType type = wireTypeOf(column.type, dialect_);
+    if (type.oid == kRecordOid) return writeBinaryRecord(out, column);
     if (!type.isArray) {
         // A database may have widened the column since the job was planned.
         if (column.type.kind == sql::TypeKind::kBigint && column.type.modifier != 0

@@ -20,6 +20,8 @@ public:
     Status writeBinary(Bytes& out, const sql::Column& column) const;
 
 private:
+    Status writeBinaryRecord(Bytes& out, const sql::Column& column) const;
+
     const Settings& settings_;
     sql::SqlDialect dialect_;
 };

@@ -1,8 +1,10 @@
 #include "engine/server/pgwire/values.h"
 
 #include "engine/common/base/hex.h"
+#include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/numeric.h"
+#include "engine/query/pipeline/scalar/postgres_text.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/text/unicode_text.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
@@ -42,6 +44,7 @@ constexpr auto kPgTypes = std::to_array<PgType>({
     {700, 1021, "float4", "real", 4, TypeKind::kDouble},
     {1043, 1015, "varchar", "character varying"},
     {1042, 1014, "bpchar", "character"},
+    {kRecordOid, 2287, "record", "record", -1, TypeKind::kJson},
     {19, 1003, "name", "name"},
     {18, 1002, "char", "\"char\"", 1},
 });
@@ -82,8 +85,8 @@ void appendBinaryNumeric(Bytes& out, Bytes text)
 
 void appendBinaryInterval(Bytes& out, sql::CalendarSpan span)
 {
-    putNumber(out, 8, span.micros % kDayMicros);
-    putNumber(out, 4, span.micros / kDayMicros);
+    putNumber(out, 8, span.clockMicros());
+    putNumber(out, 4, span.days);
     putNumber(out, 4, span.months);
 }
 
@@ -182,7 +185,8 @@ Status appendDimension(Bytes& out, BodyReader& array, std::span<const std::int64
 Result<std::string> arrayText(BodyReader& array, const PgType& type, const ClientEncoding& encoding)
 {
     const auto dimensions = static_cast<std::size_t>(array.number(4));
-    if (dimensions > kDimensionsMax) return protocolError("an array has too many dimensions");
+    if (dimensions > sql::kArrayDimensionsMax)
+        return protocolError("an array has too many dimensions");
     array.bytes(8);
     std::vector<std::int64_t> sizes(dimensions);
     for (std::int64_t& size : sizes) {
@@ -231,8 +235,11 @@ SentType wireTypeOf(sql::DataType type, sql::SqlDialect dialect)
 {
     const bool isMarked = type.digits == kCatalogTypeMark && type.isString();
     const bool isArray = type.isArray() && (isMarked || dialect == sql::SqlDialect::kPostgres);
-    const PgType& element =
-        isMarked && !isArray ? kPgTypes.back() : pgTypeOf(isArray ? sql::innermostOf(type) : type);
+    const sql::DataType scalar = isArray ? sql::innermostOf(type) : type;
+    const bool isRecord = sql::isRecord(scalar) && dialect == sql::SqlDialect::kPostgres;
+    const PgType& element = isMarked && !isArray ? kPgTypes.back()
+                            : isRecord ? *std::ranges::find(kPgTypes, kRecordOid, &PgType::oid)
+                                       : pgTypeOf(scalar);
     return {isArray ? element.arrayOid : element.oid, isArray ? -1 : element.bytes, &element,
             isArray};
 }
@@ -256,20 +263,10 @@ void appendArrayElement(Bytes& out, BytesView text, bool alwaysQuotes)
 
 void appendTextValue(Bytes& out, const sql::Column& column, const TimeZone& zone)
 {
-    const sql::DataType type = column.type;
-    if (type.kind == TypeKind::kBoolean) return out.push_back(column.cells[0] != 0 ? 't' : 'f');
-    if (type.kind != TypeKind::kTimestamp || type.form == TypeForm::kLocal) {
-        if (!type.isString()) return sql::appendValueText(out, sql::Operand::of(column), 0);
-        sql::isPaddedChar(type) ? out.append(sql::paddedText(column.texts[0], type.modifier))
-                                : out.append(column.texts[0]);
-        return;
-    }
-    const std::int64_t offsetMs = zone.localOf(column.millisAt(0)) - column.millisAt(0);
-    sql::appendCellText(out, column.cells[0] + offsetMs * (type.scale == 0 ? 1 : 1000), type);
-    const std::int64_t seconds = std::abs(offsetMs / 1000);
-    out += (offsetMs < 0 ? '-' : '+') + zeroPadded(seconds / 3600, 2);
-    if (seconds % 3600 != 0) out += ':' + zeroPadded(seconds / 60 % 60, 2);
-    if (seconds % 60 != 0) out += ':' + zeroPadded(seconds % 60, 2);
+    if (column.type.kind == TypeKind::kJson)
+        out += column.texts[0];
+    else
+        sql::appendPostgresText(out, sql::Operand::of(column), 0, zone);
 }
 
 void appendBinaryValue(Bytes& out, const sql::Column& column)
@@ -280,9 +277,8 @@ void appendBinaryValue(Bytes& out, const sql::Column& column)
         sql::appendValueText(text, sql::Operand::of(column), 0);
         return appendBinaryNumeric(out, std::move(text));
     }
-    if (sql::hasMonths(column.type))
-        return appendBinaryInterval(
-            out, sql::parseCalendarSpan(column.texts[0]).value_or(sql::CalendarSpan{}));
+    if (type.kind == TypeKind::kInterval)
+        return appendBinaryInterval(out, sql::spanOfValue(sql::Operand::of(column), 0));
     if (column.type.isText()) {
         Bytes text(column.texts[0]);
         if (sql::isPaddedChar(column.type)) text = sql::paddedText(text, column.type.modifier);
@@ -295,7 +291,6 @@ void appendBinaryValue(Bytes& out, const sql::Column& column)
         cell = std::clamp(cell, INT64_MIN / 1000, INT64_MAX / 1000) * 1000;
     if (type.kind == TypeKind::kTimestamp) cell -= kDaysTo2000 * kDayMicros;
     if (type.kind == TypeKind::kDate) cell = cell / kDayMicros - kDaysTo2000;
-    if (type.kind == TypeKind::kInterval) return appendBinaryInterval(out, {.micros = cell});
     if (sql::isReal(column.type))
         cell = std::bit_cast<std::int32_t>(static_cast<float>(sql::doubleOfCell(cell)));
     putNumber(out, static_cast<std::size_t>(type.bytes), cell);

@@ -7,7 +7,7 @@
 
 namespace foreshard::pg {
 
-inline constexpr std::size_t kDimensionsMax = 6;  // of an array, as in PostgreSQL
+inline constexpr std::int64_t kRecordOid = 2249;
 
 struct PgType {
     std::int64_t oid = 0;
@@ -24,7 +24,7 @@ const PgType& pgTypeOf(sql::DataType type);
 // Text for an unknown type.
 sql::DataType dataTypeOfOid(std::int64_t oid);
 
-// A type as clients see it. Only PostgreSQL's dialect has arrays; the default one sends JSON.
+// A type as clients see it. Only PostgreSQL's dialect has arrays and records; Flink's sends JSON.
 struct SentType {
     std::int64_t oid = 0;
     std::int64_t bytes = -1;
@@ -36,7 +36,7 @@ SentType wireTypeOf(sql::DataType type, sql::SqlDialect dialect);
 // "char". The planner must not get the marked type.
 sql::DataType asCatalogType(sql::DataType type);
 
-// Both write the column's first value. REQUIRES: it is not NULL.
+// Both write the column's first value, and an array or record as JSON. REQUIRES: it is not NULL.
 void appendTextValue(Bytes& out, const sql::Column& column, const TimeZone& zone);
 void appendBinaryValue(Bytes& out, const sql::Column& column);
 

@@ -4,11 +4,12 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/broker/whole_writes.h"
 #include "engine/connectors/format/readable.h"
+#include "engine/query/adhoc/row_index.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
-#include "engine/query/pipeline/sql_state.h"
+#include "engine/query/pipeline/scalar/value_input.h"
 #include "engine/query/sql/problem.h"
 
 #include <algorithm>
@@ -37,11 +38,11 @@ sql::RowBatch unpackedRow(const sql::Fields& columns, BytesView row)
     return cells;
 }
 
-bool hasWrittenOffset(BytesView time)
+Bytes packedKey(const sql::Output& table, BytesView row)
 {
-    constexpr std::size_t kDateBytes = 10;
-    return time.find('-') == BytesView::npos
-           || time.find_first_not_of("0123456789:. ", kDateBytes + 1) != BytesView::npos;
+    Bytes key;
+    sql::packRow(unpackedRow(table.columns, row), 0, table.primaryKey, key);
+    return key;
 }
 
 }  // namespace
@@ -55,85 +56,67 @@ bool RowCodec::isStorableName(const std::string& name)
     return std::ranges::count(kReserved, lower) == 0 && name.find_first_of(".[") == Bytes::npos;
 }
 
-Error RowCodec::misfit(std::size_t column, BytesView text, bool isParsed) const
+Error RowCodec::misfit(std::size_t column, BytesView text, sql::SqlState state) const
 {
     const auto& [name, type] = table_.columns[column];
-    const bool isLong = type.kind == TypeKind::kText && type.form != sql::TypeForm::kUuid;
-    const sql::SqlState state = !isParsed || type.form == sql::TypeForm::kUuid
-                                    ? sql::stateOfInvalid(type)
-                                : isLong ? sql::SqlState::kTextTooLong
-                                         : sql::SqlState::kOutOfRange;
     const Error error{Errc::kInvalid, "column \"" + name + "\" cannot hold '"
                                           + readable(text, kShownValueBytes) + "': its type is "
                                           + sql::declaredTypeText(type)};
     return sql::withState(state, error.withAdvice("correct the value"));
 }
 
-bool RowCodec::isNumberForTime(std::size_t column, BytesView text) const
-{
-    const TypeKind kind = table_.columns[column].type.kind;
-    text.remove_prefix(std::min(text.find_first_not_of(" +-"), text.size()));
-    return (kind == TypeKind::kTimestamp || kind == TypeKind::kDate)
-           && text.find_first_not_of("0123456789.eE+ ") == BytesView::npos;
-}
-
 Result<Bytes> RowCodec::cellOfText(std::size_t column, BytesView text, const TimeZone& zone) const
 {
-    const sql::DataType type = table_.columns[column].type;
-    sql::Column value{type};
+    sql::Column value{table_.columns[column].type};
     sql::ValueContext context;
-    if (isNumberForTime(column, text)) return misfit(column, text, false);
-    if (!sql::appendParsedValue(value, text.empty() ? kZeroLengthText : text, context))
-        return misfit(column, text, false);
-    if (!sql::fitWrittenValue(value, 0, text)) return misfit(column, text, true);
-    if (type.kind == TypeKind::kTimestamp && type.form != sql::TypeForm::kLocal
-        && !hasWrittenOffset(text)) {
-        const std::int64_t ms = value.millisAt(0);
-        value.cells[0] += (zone.instantOf(ms) - ms) * (type.scale == 0 ? 1 : 1000);
-    }
-    return cellOfValue(column, value);
+    if (const auto converted = sql::appendInputValue(value, text, zone, context); !converted)
+        return misfit(column, text, converted.error());
+    if (!isWrittenAsJson(column)) return packedCell(std::move(value));
+    // A message has one line, and only one kind of null.
+    if (value.texts[0] == "null")
+        return sql::withState(sql::SqlState::kInvalidText,
+                              Error{Errc::kInvalid, "column \"" + table_.columns[column].name
+                                                        + "\" cannot hold the JSON value null: the "
+                                                          "table has no primary key"}
+                                  .withAdvice("write NULL, or give the table a key"));
+    Bytes line(value.texts[0]);
+    std::ranges::replace_if(
+        line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+    value.texts[0] = line;
+    return packedCell(std::move(value));
 }
 
 Result<Bytes> RowCodec::cellOfJson(std::size_t column, BytesView value, const TimeZone& zone) const
 {
     if (value == "null") return nullCell(column);
     sql::ValueContext context;
-    const bool isJson = table_.columns[column].type.kind == TypeKind::kJson;
+    const sql::DataType type = table_.columns[column].type;
+    const bool isJson = type.kind == TypeKind::kJson && !type.isArray();
     const BytesView text = isJson ? value : sql::json::textOf(value, context);
     // NUL and half of a surrogate pair are not characters.
-    if (value != R"("")" && isNull(text)) return misfit(column, value, false);
+    if ((value != R"("")" && isNull(text)) || sql::isNumberForTime(value, type))
+        return misfit(column, value, sql::stateOfInvalid(type));
     return cellOfText(column, text, zone);
 }
 
 Result<Bytes> RowCodec::cellOfValue(std::size_t column, const sql::Column& value) const
 {
     if (value.isNullAt(0)) return nullCell(column);
-    const sql::DataType type = table_.columns[column].type;
-    const auto written = [&value] {
-        Bytes text;
-        sql::appendValueText(text, sql::Operand::of(value), 0);
-        return text;
-    };
-    if (value.type != type) return cellOfText(column, written(), {});
-    sql::Column fitted{type};
-    Bytes line;
-    if (!type.isText()) {
-        const std::optional<std::int64_t> cell = sql::fittedCell(value.cells[0], type);
-        if (!cell) return misfit(column, written(), true);
-        fitted.cells.push_back(*cell);
-    } else if (isWrittenAsJson(column)) {
-        // A message has one line, and only one kind of null.
-        if (value.texts[0] == "null") return nullCell(column);
-        line = value.texts[0];
-        std::ranges::replace_if(
-            line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
-        fitted.texts.push_back(line);
-    } else {
-        const std::optional<BytesView> text = sql::fittedText(value.texts[0], type);
-        if (!text) return misfit(column, written(), true);
-        fitted.texts.push_back(*text);
-    }
-    return packedCell(std::move(fitted));
+    Bytes text;
+    sql::appendValueText(text, sql::Operand::of(value), 0);
+    return cellOfText(column, text, {});
+}
+
+// Unlike cellOfText(), this also takes what earlier releases have accepted.
+std::optional<Bytes> RowCodec::storedCell(std::size_t column, BytesView value) const
+{
+    if (value == "null") return nullCell(column);
+    sql::ValueContext context;
+    const BytesView text = isWrittenAsJson(column) ? value : sql::json::textOf(value, context);
+    sql::Column cell{table_.columns[column].type};
+    if (!sql::appendParsedValue(cell, text.empty() ? kZeroLengthText : text, context))
+        return std::nullopt;
+    return packedCell(std::move(cell));
 }
 
 Bytes RowCodec::nullCell(std::size_t column) const
@@ -165,11 +148,7 @@ std::vector<BytesView> RowCodec::cellsOf(BytesView row) const
 Bytes RowCodec::keyOf(BytesView row) const
 {
     if (!hasKey()) return Bytes(row);
-    const std::vector<BytesView> cells = cellsOf(row);
-    Bytes key;
-    for (const std::size_t column : table_.primaryKey)
-        key += cells[column];
-    return key;
+    return sql::normalKeyOf(unpackedRow(table_.columns, row), table_.primaryKey);
 }
 
 std::string RowCodec::keyText(BytesView row) const
@@ -190,15 +169,10 @@ sql::CountedRow RowCodec::counted(BytesView row, std::int64_t copies) const
     return {sql::hashOfKey(keyOf(row)), row, copies};
 }
 
-Bytes RowCodec::messageAfterMark(const RowEdit& edit) const
+// Without a key, the object is the message itself, and already open.
+void RowCodec::appendObject(Bytes& message, BytesView row) const
 {
-    const sql::RowBatch cells =
-        unpackedRow(table_.columns, edit.after.empty() ? edit.before : edit.after);
-    Bytes message;
-    if (hasKey())
-        message += edit.after.empty()    ? R"(,"op":"d","before":)"
-                   : edit.before.empty() ? R"(,"op":"c","after":)"
-                                         : R"(,"op":"u","after":)";
+    const sql::RowBatch cells = unpackedRow(table_.columns, row);
     for (std::size_t i = 0; i < cells.columns.size(); ++i) {
         const sql::Column& value = cells.columns[i];
         message += (i == 0 && hasKey() ? '{' : ',') + jsonString(table_.columns[i].name) + ':';
@@ -207,7 +181,23 @@ Bytes RowCodec::messageAfterMark(const RowEdit& edit) const
         else
             sql::json::appendValue(message, sql::Operand::of(value), 0);
     }
-    return message + (hasKey() ? "}}" : "}");
+    message += '}';
+}
+
+Bytes RowCodec::messageAfterMark(const RowEdit& edit) const
+{
+    Bytes message;
+    if (hasKey())
+        message += edit.after.empty()    ? R"(,"op":"d","before":)"
+                   : edit.before.empty() ? R"(,"op":"c","after":)"
+                                         : R"(,"op":"u","after":)";
+    appendObject(message, edit.after.empty() ? edit.before : edit.after);
+    if (!hasKey()) return message;
+    // For a job, another spelling is another key.
+    if (!edit.before.empty() && !edit.after.empty()
+        && packedKey(table_, edit.before) != packedKey(table_, edit.after))
+        appendObject(message += R"(,"before":)", edit.before);
+    return message + '}';
 }
 
 Result<RowEdit> RowCodec::editOf(BytesView message) const
@@ -220,13 +210,8 @@ Result<RowEdit> RowCodec::editOf(BytesView message) const
     Bytes row;
     for (std::size_t i = 0; i < table_.columns.size(); ++i) {
         if (!members.next()) return foreign;
-        sql::ValueContext context;
-        const BytesView value = members.value();
-        const Result<Bytes> cell =
-            value == "null"
-                ? nullCell(i)
-                : cellOfText(i, isWrittenAsJson(i) ? value : sql::json::textOf(value, context), {});
-        if (!cell.ok()) return foreign;
+        const std::optional<Bytes> cell = storedCell(i, members.value());
+        if (!cell) return foreign;
         row += *cell;
     }
     if (deletes) return RowEdit{std::move(row)};

@@ -5,6 +5,7 @@
 #include "engine/common/model/job/time_zone.h"
 #include "engine/query/adhoc/row_pages.h"
 #include "engine/query/pipeline/plan.h"
+#include "engine/query/pipeline/sql_state.h"
 
 namespace foreshard {
 
@@ -26,8 +27,6 @@ public:
     const sql::Output& table() const { return table_; }
     bool hasKey() const { return !table_.primaryKey.empty(); }
 
-    // Such a value is refused, because its unit is unknown.
-    bool isNumberForTime(std::size_t column, BytesView text) const;
     // These give one packed cell. kInvalid: the value does not fit the column's type. `zone`
     // applies to a time without an offset.
     Result<Bytes> cellOfText(std::size_t column, BytesView text, const TimeZone& zone) const;
@@ -36,7 +35,7 @@ public:
     Bytes nullCell(std::size_t column) const;
 
     std::vector<BytesView> cellsOf(BytesView row) const;
-    // The whole row, if the table has no key.
+    // Is the same for keys that are equal in SQL. The whole row, if the table has no key.
     Bytes keyOf(BytesView row) const;
     // "(id)=(7)"
     std::string keyText(BytesView row) const;
@@ -50,7 +49,9 @@ public:
 
 private:
     bool isWrittenAsJson(std::size_t column) const;
-    Error misfit(std::size_t column, BytesView text, bool isParsed) const;
+    Error misfit(std::size_t column, BytesView text, sql::SqlState state) const;
+    std::optional<Bytes> storedCell(std::size_t column, BytesView value) const;
+    void appendObject(Bytes& message, BytesView row) const;
 
     sql::Output table_;
 };

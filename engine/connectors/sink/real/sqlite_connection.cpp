@@ -40,7 +40,8 @@ void bindCell(SqliteStatement& statement, const SqlTable::Column& column, const 
     const auto* const text = std::get_if<BytesView>(&cell);
     if (exact != nullptr && exact->scale == 0)
         statement.bind(exact->digits);
-    else if (exact != nullptr || std::holds_alternative<EventTime>(cell))
+    else if (exact != nullptr ? !exceedsReal(column, cell)
+                              : std::holds_alternative<EventTime>(cell))
         statement.bindBorrowed({scratch, writeScalar(scratch, cell)});
     else if (text != nullptr && isAsciiWithout<>(*text))
         statement.bindBorrowed(*text);

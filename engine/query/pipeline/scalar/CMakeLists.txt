@@ -7,7 +7,7 @@ fs_add_module(engine_pipeline_scalar
         result_types.cpp scalar_text.cpp stored_text.cpp text/text_functions.cpp text/text_memo.cpp
         time_arithmetic.cpp time_fields.cpp time_format.cpp time_functions.cpp text/unicode_text.cpp
         json/jsonb_functions.cpp text/posix_regex.cpp postgres_functions.cpp type_modifier.cpp value_text.cpp
-        foreign_types.cpp
+        foreign_types.cpp postgres_text.cpp time_input.cpp value_input.cpp
         text/regex_search.cpp series_functions.cpp
         array_edits.cpp interval_functions.cpp json/json_edits.cpp json/json_path.cpp json/json_path_functions.cpp
         number_formats.cpp text/text_formats.cpp

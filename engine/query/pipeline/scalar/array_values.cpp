@@ -96,6 +96,24 @@ void rewriteElements(Bytes& out, BytesView array, DataType type, const ElementVi
     ElementWalk{write, &out}.run(array, type);
 }
 
+bool isRectangular(BytesView array, DataType type)
+{
+    if (!array.starts_with('[')) return false;
+    const auto isList = [](BytesView part) { return part.starts_with('['); };
+    const bool hasJson = innermostOf(type).kind == TypeKind::kJson;
+    std::vector<BytesView> lists = {array};
+    for (std::size_t dimension = 0; !hasJson && std::ranges::any_of(lists, isList); ++dimension) {
+        const std::int64_t size = json::itemCount(lists[0]);
+        if (dimension == kArrayDimensionsMax || (dimension > 0 && size == 0)) return false;
+        for (const BytesView list : std::exchange(lists, {})) {
+            if (!isList(list) || json::itemCount(list) != size) return false;
+            for (json::Items items(list); items.next();)
+                lists.push_back(items.value());
+        }
+    }
+    return true;
+}
+
 void appendStoredElement(Bytes& out, BytesView element, DataType type)
 {
     // The unit of a time that is a number depends on its source.

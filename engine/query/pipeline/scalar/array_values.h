@@ -1,7 +1,8 @@
 #pragma once
 // The values of typed arrays. An array is JSON without white space, in which equal elements have
-// equal texts. As in PostgreSQL, a value may have more dimensions than its type. An element that a
-// source could not convert stays as written, and counts as a value error where it is used.
+// equal texts. As in PostgreSQL, a value may have more dimensions than its type. An element that
+// could not be converted stays as written, and counts as a value error where it is used. Only the
+// sources of changelogs and of older plans pass on such an array.
 #include "engine/query/pipeline/scalar/kernel.h"
 
 namespace foreshard::sql {
@@ -13,6 +14,11 @@ void visitElements(BytesView array, DataType type, const ElementVisitor& visit);
 // Appends the array's brackets and commas, between which `write` appends the elements. A value that
 // is no array only loses its white space.
 void rewriteElements(Bytes& out, BytesView array, DataType type, const ElementVisitor& write);
+
+// Whether the value is an array that PostgreSQL could hold: all lists of a dimension are equally
+// long, and there are at most kArrayDimensionsMax.
+inline constexpr std::size_t kArrayDimensionsMax = 6;
+bool isRectangular(BytesView array, DataType type);
 
 // Appends the JSON text that an array stores for an element of this type.
 void appendStoredElement(Bytes& out, BytesView element, DataType type);

@@ -2,8 +2,10 @@
 
 #include "engine/common/wire/little_endian.h"
 #include "engine/query/pipeline/scalar/function_table.h"
+#include "engine/query/pipeline/scalar/postgres_text.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/text/unicode_text.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 #include <algorithm>
@@ -131,7 +133,8 @@ Bytes normalSpelling(BytesView text, ForeignKind kind)
     return normal.empty() ? Bytes(text) : normal;
 }
 
-// As in PostgreSQL, the fraction of a month becomes days.
+// As in PostgreSQL, the fraction of a month becomes days. A third argument says how many days the
+// first one includes.
 BytesView intervalWithMonths(KernelCall& c)
 {
     constexpr double kMonthsMax = 1e6;
@@ -140,9 +143,22 @@ BytesView intervalWithMonths(KernelCall& c)
     if (std::abs(months) >= kMonthsMax || std::abs(c.millis(0)) >= kMillisMax)
         return c.failText("the interval is too long");
     const std::int64_t microDays = std::llround((c.number(1) - months) * 30 * 1e6);
-    appendCalendarInterval(c.scratch, std::llround(months),
-                           c.millis(0) * 1000 + c.micros(0) + microDays * (kDayMs / 1000));
+    const std::int64_t micros = c.millis(0) * 1000 + c.micros(0) + microDays * (kDayMs / 1000);
+    if (!c.has(2)) {
+        appendCalendarInterval(c.scratch, std::llround(months), micros);
+        return c.ofScratch();
+    }
+    if (std::abs(c.number(2)) * kDayMs >= kMillisMax) return c.failText("the interval is too long");
+    const std::int64_t days = (std::llround(c.number(2) * 1e6) + microDays) / 1'000'000;
+    appendPostgresInterval(c.scratch, {std::llround(months), 0, micros, days});
     return c.ofScratch();
+}
+
+template <auto Part>
+std::int64_t partOfInterval(KernelCall& c)
+{
+    const std::optional<CalendarSpan> span = spanOfInterval(c.text(0));
+    return span ? std::invoke(Part, *span) : c.overflow();
 }
 
 }  // namespace
@@ -151,6 +167,13 @@ DataType foreignType(ForeignKind kind, std::vector<std::string> arguments)
 {
     arguments.insert(arguments.begin(), nameOf(kind));
     return withDetail({TypeKind::kText, 0, TypeForm::kForeign}, {.labels = std::move(arguments)});
+}
+
+DataType postgresIntervalType()
+{
+    DataType type = foreignType(ForeignKind::kCalendarInterval);
+    type.modifier = kSeparateDays;
+    return type;
 }
 
 std::optional<ForeignKind> foreignKindOf(DataType type)
@@ -192,9 +215,9 @@ bool isNormalized(DataType type)
     return innermostOf(type).form == TypeForm::kForeign && innermostOf(type).scale != 0;
 }
 
-void normalizeColumn(Column& column, ValueContext& context)
+void normalizeColumn(Column& column, ValueContext& context, bool isWritten)
 {
-    const DataType normal = normalizedType(column.type);
+    const DataType normal = normalizedType(column.type, isWritten);
     if (normal == column.type) return;
     for (BytesView& text : column.texts)
         if (Bytes stored; !isNull(text) && appendStoredText(stored, text, normal))
@@ -213,6 +236,8 @@ bool appendForeignText(Bytes& out, BytesView written, DataType type)
     if (!span) return false;
     if (const std::int64_t length = comparedLength(*span); type.scale != 0)
         appendCalendarInterval(out, length / kMonthMicros, length % kMonthMicros);
+    else if (type.modifier == kSeparateDays)
+        appendPostgresInterval(out, *span);
     else
         appendCalendarInterval(out, span->months, span->micros);
     return true;
@@ -243,15 +268,11 @@ Bytes foreignSortKey(BytesView text, DataType type)
 
 void addCalendarIntervalFunctions(FunctionTable& table)
 {
-    table.add("$months(TEXT) BIGINT", [](KernelCall& c) {
-        const std::optional<CalendarSpan> span = spanOfInterval(c.text(0));
-        return span ? span->months : c.overflow();
-    });
-    table.add("$without_months(TEXT) INTERVAL", [](KernelCall& c) {
-        const std::optional<CalendarSpan> span = spanOfInterval(c.text(0));
-        return span ? span->micros : c.overflow();
-    });
-    table.add("$with_months(INTERVAL, DOUBLE) TEXT", intervalWithMonths);
+    table.add("$months(TEXT) BIGINT", partOfInterval<&CalendarSpan::months>);
+    table.add("$without_months(TEXT) INTERVAL", partOfInterval<&CalendarSpan::micros>);
+    table.add("$days(TEXT) BIGINT", partOfInterval<&CalendarSpan::days>);
+    table.add("$clock(TEXT) INTERVAL", partOfInterval<&CalendarSpan::clockMicros>);
+    table.add("$with_months(INTERVAL, DOUBLE, DOUBLE?) TEXT", intervalWithMonths);
 }
 
 }  // namespace foreshard::sql

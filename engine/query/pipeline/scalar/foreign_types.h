@@ -25,6 +25,9 @@ inline bool hasMonths(DataType type)
 {
     return foreignKindOf(type) == ForeignKind::kCalendarInterval;
 }
+// A CALENDAR_INTERVAL with kSeparateDays.
+DataType postgresIntervalType();
+inline bool hasSeparateDays(DataType type) { return hasMonths(type) && type.modifier != 0; }
 // "ENUM('low', 'high')"
 std::string foreignTypeText(DataType type);
 bool isLabelOf(DataType enumeration, BytesView text);
@@ -34,7 +37,7 @@ bool isLabelOf(DataType enumeration, BytesView text);
 DataType normalizedType(DataType type, bool isWritten = false);
 bool isNormalized(DataType type);
 // Applies that cast in place, so that two spellings tie in a sort.
-void normalizeColumn(Column& column, ValueContext& context);
+void normalizeColumn(Column& column, ValueContext& context, bool isWritten = false);
 
 // As appendStoredText().
 bool appendForeignText(Bytes& out, BytesView written, DataType type);
@@ -43,6 +46,7 @@ Bytes foreignSortKey(BytesView text, DataType type);
 
 class FunctionTable;
 // $months, $without_months and $with_months take a CALENDAR_INTERVAL apart and put it together.
+// $days and $clock are the two parts of $without_months.
 void addCalendarIntervalFunctions(FunctionTable& table);
 
 }  // namespace foreshard::sql

@@ -4,9 +4,11 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/query/pipeline/scalar/numeric_functions.h"
+#include "engine/query/pipeline/scalar/postgres_text.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
-#include "engine/query/pipeline/scalar/time_fields.h"
+#include "engine/query/pipeline/scalar/time_input.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/pipeline/scalar/value_input.h"
 #include "engine/query/pipeline/sql_state.h"
 
 #include <charconv>
@@ -62,22 +64,6 @@ BytesView exactVariance(KernelCall& c)
     return numericResult(c, takesRoot ? squareRootOf(variance) : variance);
 }
 
-// The second argument is the number of digits that the type always holds.
-BytesView floatText(KernelCall& c)
-{
-    const double size = std::abs(c.number(0));
-    const bool isPlain =
-        size == 0 || (size >= 1e-4 && size < std::pow(10.0, static_cast<double>(c.cell(1))));
-    if (isPlain) {
-        appendValueText(c.scratch, c.in[0], c.row);
-        return c.ofScratch();
-    }
-    std::array<char, 32> digits{};
-    char* const end =
-        std::to_chars(digits.begin(), digits.end(), c.number(0), std::chars_format::scientific).ptr;
-    return c.context.keep({digits.begin(), end});
-}
-
 BytesView numericOfReal(KernelCall& c)
 {
     constexpr int kReliablePlaces = 5;
@@ -88,45 +74,8 @@ BytesView numericOfReal(KernelCall& c)
     return c.context.keep({digits.begin(), end});
 }
 
-void appendZoneOffset(Bytes& out, std::int64_t offsetMs, bool hasMinutes)
-{
-    const std::int64_t seconds = std::abs(offsetMs) / 1000;
-    appendPadded(out += offsetMs < 0 ? '-' : '+', seconds / 3600, 2);
-    if (hasMinutes || seconds % 3600 != 0) appendPadded(out += ':', seconds / 60 % 60, 2);
-    if (seconds % 60 != 0) appendPadded(out += ':', seconds % 60, 2);
-}
-
-// The time, the zone, and whether the text is for JSON.
-Result<Kernel> preparePostgresTimeText(const Scalar& call)
-{
-    FS_TRY(const TimeZone zone, TimeZone::named(call.arguments[1].text));
-    return Kernel([zone](KernelCall& c) {
-        const DataType type = c.in[0].type;
-        const bool isTimestamp = type.kind == TypeKind::kTimestamp;
-        const bool isInstant = isTimestamp && type.form != TypeForm::kLocal;
-        c.forEachRow([&] {
-            const std::int64_t offsetMs = isInstant ? zone.localOf(c.millis(0)) - c.millis(0) : 0;
-            if (isInstant)
-                appendCellText(c.scratch, c.cell(0) + offsetMs * (type.scale == 0 ? 1 : 1000),
-                               type);
-            else
-                appendValueText(c.scratch, c.in[0], c.row);
-            if (c.scratch.find('.') != Bytes::npos)
-                c.scratch.erase(c.scratch.find_last_not_of('0') + 1);
-            if (isTimestamp && c.cell(2) != 0) std::ranges::replace(c.scratch, ' ', 'T');
-            if (isInstant) appendZoneOffset(c.scratch, offsetMs, c.cell(2) != 0);
-            return c.ofScratch();
-        });
-    });
-}
-
-std::int64_t laterInstantOf(const TimeZone& zone, std::int64_t localMs)
-{
-    const std::int64_t ms = zone.instantOf(localMs);
-    return ms + zone.repeatsAfter(ms);
-}
-
-// With a zone, the result is an instant. Without one, it is the time as written.
+// With a zone, the result is an instant. Without one, it is the time as written. Only stored plans
+// call this; new ones call $pg_input.
 Result<Kernel> preparePostgresTimeInput(const Scalar& call)
 {
     FS_TRY(const TimeZone zone,
@@ -184,9 +133,7 @@ void addPostgresFunctions(FunctionTable& table)
     table.add("$pg_round(DOUBLE) DOUBLE",
               [](KernelCall& c) { return c.ofDouble(std::nearbyint(c.number(0))); });
     table.add("$pg_variance(BIGINT, NUMERIC, NUMERIC, BIGINT, BOOLEAN) NUMERIC", exactVariance);
-    table.add("$pg_float_text(DOUBLE, BIGINT) TEXT", floatText);
     table.add("$pg_real_digits(DOUBLE) TEXT", numericOfReal);
-    table.add("$pg_time_text(ANY, TEXT!, BOOLEAN) TEXT", preparePostgresTimeText);
     table.add("$pg_time(TEXT, TEXT!?) TIMESTAMP", preparePostgresTimeInput);
     table.add("$pg_shift(TIMESTAMP, INTERVAL, TEXT!, BOOLEAN) TIMESTAMP", prepareCalendarShift);
     table.add("$pg_micros(TIMESTAMP) BIGINT",
@@ -198,6 +145,8 @@ void addPostgresFunctions(FunctionTable& table)
         return c.context.keep(withOppositeOffset(std::string(c.text(0))));
     });
     addJsonbFunctions(table);
+    addInputFunctions(table);
+    addPostgresTextFunctions(table);
 }
 
 }  // namespace foreshard::sql

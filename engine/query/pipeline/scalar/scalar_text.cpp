@@ -109,7 +109,7 @@ std::string scalarText(const Scalar& scalar, const Fields& columns)
     }
     if (scalar.text == "case") return caseSql(scalar, columns);
     if (scalar.text == "$element" || scalar.text == "$operand") return scalar.text;
-    if (scalar.text == "cast" || scalar.text == "$cast_elements")
+    if (scalar.text == "cast" || scalar.text == "$cast_elements" || scalar.text == "$pg_input")
         return "CAST(" + scalarText(scalar.arguments[0], columns) + " AS " + typeText(scalar.type)
                + ")";
     if (syntaxOf(scalar).binding < kTightestBinding) return operatorSql(scalar, columns);

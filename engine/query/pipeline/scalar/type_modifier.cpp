@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/scalar/type_modifier.h"
 
 #include "engine/connectors/format/field_values.h"
+#include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/pipeline/scalar/exact_number.h"
 #include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/text/unicode_text.h"
@@ -39,6 +40,21 @@ bool isCanonicalUuid(BytesView text)
            && text.find_first_not_of("0123456789abcdef-") == BytesView::npos;
 }
 
+bool hasFittingElements(BytesView array, DataType type)
+{
+    ValueContext context;
+    const Column elements = elementColumn(array, type, context);
+    const auto textFits = [&elements](BytesView text) {
+        return isNull(text) || fittedText(text, elements.type);
+    };
+    const auto cellFits = [&elements](std::int64_t cell) {
+        return cell == kNullCell || fittedCell(cell, elements.type);
+    };
+    return array.starts_with('[') && context.errors.count == 0
+           && std::ranges::all_of(elements.texts, textFits)
+           && std::ranges::all_of(elements.cells, cellFits);
+}
+
 std::optional<std::int64_t> withoutOffset(std::int64_t cell, DataType type, BytesView written,
                                           bool isEventTime)
 {
@@ -63,7 +79,8 @@ std::uint16_t commonModifier(DataType a, DataType b)
 
 std::string declaredTypeText(DataType type)
 {
-    if (type.modifier == 0 || type.form == TypeForm::kUuid || type.scale == kAnyScale)
+    if (type.modifier == 0 || type.form == TypeForm::kUuid || type.form == TypeForm::kForeign
+        || type.scale == kAnyScale)
         return typeText(type);
     const std::string size = std::to_string(type.modifier);
     if (type.kind == TypeKind::kBigint) return type.modifier == kIntBits ? "INT" : "SMALLINT";
@@ -90,9 +107,12 @@ std::optional<std::int64_t> fittedCell(std::int64_t cell, DataType type)
 
 std::optional<BytesView> fittedText(BytesView stored, DataType type)
 {
-    if (type.modifier == 0 || type.scale == kAnyScale) return stored;
+    if (type.modifier == 0 || type.scale == kAnyScale || type.form == TypeForm::kForeign)
+        return stored;
     bool fits = true;
-    if (type.kind == TypeKind::kNumeric) {
+    if (type.isArray()) {
+        fits = hasFittingElements(stored, type);
+    } else if (type.kind == TypeKind::kNumeric) {
         fits = Numeric::load(stored, type).digits.digits().size() <= type.modifier;
     } else if (type.form == TypeForm::kUuid) {
         fits = isCanonicalUuid(stored);

@@ -5,6 +5,7 @@
 //     DECIMAL(p, s)     p                      CHAR, VARCHAR     the length
 //     TIMESTAMP, TIME   the precision plus 1   DATE, UUID        kStrictInput
 //     INTERVAL          an IntervalDays        plain NUMERIC     kTrimmedScale
+//     CALENDAR_INTERVAL kSeparateDays          a source's array  kStrictInput, in both dialects
 //
 // A modifier describes values. Only sources and the function $pg_fit enforce it.
 #include "engine/query/pipeline/row_batch.h"
@@ -21,6 +22,11 @@ inline constexpr std::uint16_t kFullTimePrecision = 7;
 inline constexpr std::uint16_t kStrictInput = 1;
 // PostgreSQL's value has no trailing zeros either.
 inline constexpr std::uint16_t kTrimmedScale = 1;
+// As in PostgreSQL, 24 hours do not become a day.
+inline constexpr std::uint16_t kSeparateDays = 1;
+
+// In ChangeRules::timeDigits, of a column of decimals: a value with more places is a fault.
+inline constexpr std::uint8_t kKeepsAllPlaces = 1;
 
 // What each 24 hours of an interval stand for. PostgreSQL stores days apart from hours.
 enum IntervalDays : std::uint16_t {

@@ -177,6 +177,7 @@ std::optional<CalendarSpan> parseCalendarSpan(BytesView text)
 {
     double months = 0;
     double ms = 0;
+    double days = 0;
     long double micros = 0;
     text = trimmed(text);
     do {
@@ -194,10 +195,13 @@ std::optional<CalendarSpan> parseCalendarSpan(BytesView text)
         months += *count * static_cast<double>(unit->months);
         ms += *count * static_cast<double>(unit->ms) / (isMicros ? 1000 : 1);
         micros += static_cast<long double>(*count) * unit->ms * (isMicros ? 1 : 1000);
+        days += std::trunc(*count * static_cast<double>(unit->ms / kDayMs));
     } while (!text.empty());
-    if (!(std::abs(ms) < 1e15 && std::abs(months) < 1e6) || months != std::round(months))
+    if (!(std::abs(ms) < 1e15 && std::abs(months) < 1e6 && std::abs(days) < 5e7)
+        || months != std::round(months))
         return std::nullopt;
-    return CalendarSpan{std::llround(months), std::llround(ms), std::llround(micros)};
+    return CalendarSpan{std::llround(months), std::llround(ms), std::llround(micros),
+                        std::llround(days)};
 }
 
 std::optional<std::int64_t> parseCell(BytesView text, DataType type)

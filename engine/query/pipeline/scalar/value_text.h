@@ -15,6 +15,9 @@ struct CalendarSpan {
     std::int64_t months = 0;
     std::int64_t ms = 0;
     std::int64_t micros = 0;  // the same span as `ms`, more precisely; only of a parsed one
+    std::int64_t days = 0;    // those of `micros` that were written as days or weeks
+
+    std::int64_t clockMicros() const { return micros - days * 86'400'000'000; }
 };
 // "1 year 2 months", "90s", "1 day 02:30:00". An INTERVAL is a span without months.
 std::optional<CalendarSpan> parseCalendarSpan(BytesView text);

@@ -4,6 +4,8 @@
 #include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/pipeline/steps/border_values.h"
 
 #include <algorithm>
 #include <cmath>
@@ -124,10 +126,22 @@ BytesView DebeziumValues::decodeNumber(std::size_t column, BytesView text)
 Bytes DebeziumValues::finish(const std::vector<std::uint8_t>& timeDigits)
 {
     Bytes units;
-    for (std::size_t column = 0; column < counts_.size(); ++column)
-        units +=
-            convertTimes(column, column < timeDigits.size() ? timeDigits[column] : std::uint8_t{0});
+    for (std::size_t column = 0; column < counts_.size(); ++column) {
+        const std::uint8_t digits = column < timeDigits.size() ? timeDigits[column] : 0;
+        if (digits == kKeepsAllPlaces) rejectRoundedNumbers(column);
+        units += convertTimes(column, digits);
+    }
     return units;
+}
+
+void DebeziumValues::rejectRoundedNumbers(std::size_t column)
+{
+    const auto& [name, type] = columns_[column];
+    for (std::size_t row = 0; row < out_.columns[column].size(); ++row)
+        if (const BytesView text = out_.columns[column][row]; losesDigits(text, type))
+            out_.rejectValue(row, RejectReason::kColumnType,
+                             "column " + name + ": '" + readable(text) + "' has more places than "
+                                 + declaredTypeText(type) + ": declare a larger scale, or NUMERIC");
 }
 
 char DebeziumValues::convertTimes(std::size_t column, std::uint8_t digits)

@@ -16,7 +16,8 @@ public:
     // false for NaN and infinity, which become NULL.
     bool append(std::size_t column, const MessageKey::Part& value);
     // Converts the timestamps that have no schema, with one unit for each column. Returns a letter
-    // for each column: m, u or n if its values chose the unit, and otherwise a dash.
+    // for each column: m, u or n if its values chose the unit, and otherwise a dash. Rejects
+    // the decimals that would be rounded, in the columns with kKeepsAllPlaces.
     Bytes finish(const std::vector<std::uint8_t>& timeDigits);
 
 private:
@@ -28,6 +29,7 @@ private:
     BytesView decode(std::size_t column, const MessageKey::Part& value);
     BytesView decodeNumber(std::size_t column, BytesView text);
     BytesView decodeAs(const ConnectType& type, BytesView text);
+    void rejectRoundedNumbers(std::size_t column);
     char convertTimes(std::size_t column, std::uint8_t digits);
 
     const Fields& columns_;

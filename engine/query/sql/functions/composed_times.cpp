@@ -27,6 +27,13 @@ Formula multipleOf(const Formula& count, std::int64_t unitMs)
     return formula("*", {count, literalOf(TypeKind::kInterval, unitMs)});
 }
 
+Formula withParts(const Formula& rest, const Formula& months, const Formula& days)
+{
+    FS_TRY(Scalar span, formula("$with_months", {rest, months, days}));
+    span.type = postgresIntervalType();
+    return span;
+}
+
 Formula withMonths(const Formula& rest, const Formula& months)
 {
     FS_TRY(Scalar span, formula("$with_months", {rest, months}));
@@ -53,6 +60,8 @@ public:
 
     Formula justified(const std::string& name) const
     {
+        if (name == "justify_hours" && hasSeparateDays(span_.type))
+            return withMonths(rest(), months());
         if (name == "justify_hours")
             return hasMonths(span_.type) ? span_
                                          : withDaysAs(catalog_, truncatedRest(1), kCalendarDays);
@@ -62,7 +71,9 @@ public:
                 ? formula("+", {days(), formula("*", {months(), wholeNumber(kDaysOfMonth)})})
                 : formula("$interval_days", {length, literalOf(TypeKind::kBoolean, 1)});
         const Formula whole = formula("/", {allDays, wholeNumber(kDaysOfMonth)});
-        return withMonths(formula("-", {length, multipleOf(whole, kDaysOfMonth * kDayMs)}), whole);
+        const Formula left = formula("-", {length, multipleOf(whole, kDaysOfMonth * kDayMs)});
+        if (name != "justify_days" || !hasSeparateDays(span_.type)) return withMonths(left, whole);
+        return withParts(left, whole, formula("%", {allDays, wholeNumber(kDaysOfMonth)}));
     }
 
     // One of year, month, quarter, decade, century and millennium.
@@ -93,7 +104,9 @@ public:
         if (!hasMonths(span_.type))
             return withDaysAs(catalog_, onlyIf(isPresent(span_), kept), span_.type.modifier);
         const Scalar step = wholeNumber(std::max<std::int64_t>(1, unit->months));
-        return withMonths(kept, formula("-", {months(), formula("%", {months(), step})}));
+        const Formula whole = formula("-", {months(), formula("%", {months(), step})});
+        if (unit->months > 0 || !hasSeparateDays(span_.type)) return withMonths(kept, whole);
+        return withParts(kept, whole, days());
     }
 
 private:
@@ -115,6 +128,7 @@ private:
 
     Formula days() const
     {
+        if (hasSeparateDays(span_.type)) return formula("$days", {span_});
         const bool isStated = catalog_.isPostgres() && !hasMonths(span_.type);
         if (isStated && span_.type.modifier == kOnlyHours) return wholeNumber(0);
         const bool areDays = !isStated || span_.type.modifier == kCalendarDays;

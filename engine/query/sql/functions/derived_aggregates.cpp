@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/sql/binding/bind_call.h"
 #include "engine/query/sql/functions/composed_calls.h"
+#include "engine/query/sql/functions/postgres_rules.h"
 #include "engine/query/sql/job_zone.h"
 
 #include <algorithm>
@@ -133,15 +134,16 @@ private:
         FS_TRY(const Scalar name, catalog_.isPostgres()
                                       ? key
                                       : bindAssignment(catalog_, call_.at, key, {TypeKind::kText}));
-        Formula member =
-            bindCall(catalog_, call_.at, "json_build_object", {name, call_.arguments[1]});
+        Formula member = bindCall(catalog_, call_.at,
+                                  catalog_.isPostgres() ? kBuildCompactObject : "json_build_object",
+                                  {name, call_.arguments[1]});
         // A name that is NULL is an error only in the rows that pass the filter.
         if (call_.filter) member = onlyIf(*call_.filter, member);
         const Formula merged = formula(
             "$merge_objects", {part("array_agg", {member}, literalOf(TypeKind::kBoolean, 1))});
-        return name_.starts_with("jsonb")
-                   ? formulaAs(merged, {TypeKind::kJson, 0, TypeForm::kJsonb})
-                   : merged;
+        if (name_.starts_with("jsonb"))
+            return formulaAs(merged, {TypeKind::kJson, 0, TypeForm::kJsonb});
+        return catalog_.isPostgres() && merged.ok() ? spacedJson(*merged, ", ", " ") : merged;
     }
 
     Formula percentiles() const

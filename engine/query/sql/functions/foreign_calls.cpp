@@ -2,6 +2,8 @@
 
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/sql/functions/postgres_rules.h"
 #include "engine/query/sql/job_zone.h"
 
 #include <algorithm>
@@ -10,31 +12,54 @@ namespace foreshard::sql::planner {
 namespace {
 
 struct IntervalParts {
-    static Result<IntervalParts> of(Scalar span)
+    static Result<IntervalParts> of(Scalar span, bool separatesDays = false)
     {
-        FS_TRY(span, makeCast(std::move(span), foreignType(ForeignKind::kCalendarInterval)));
-        FS_TRY(Scalar months, makeCall("$months", {span}));
-        FS_TRY(Scalar rest, makeCall("$without_months", {span}));
-        return IntervalParts{std::move(months), std::move(rest)};
+        if (separatesDays && span.type.kind == TypeKind::kInterval) {
+            FS_TRY(span, printedValue(std::move(span), {}));
+        }
+        FS_TRY(span, makeCast(std::move(span), typeOf(separatesDays)));
+        IntervalParts parts;
+        FS_TRY(parts.months, makeCall("$months", {span}));
+        FS_TRY(parts.rest, makeCall("$without_months", {span}));
+        if (separatesDays) {
+            FS_TRY(parts.days, makeCall("$days", {span}));
+        }
+        return parts;
+    }
+
+    static DataType typeOf(bool separatesDays)
+    {
+        return separatesDays ? postgresIntervalType() : foreignType(ForeignKind::kCalendarInterval);
     }
 
     Result<Scalar> joined() const
     {
-        FS_TRY(Scalar span, makeCall("$with_months", {rest, months}));
-        span.type = foreignType(ForeignKind::kCalendarInterval);
+        Scalars parts = {rest, months};
+        if (days) parts.push_back(*days);
+        FS_TRY(Scalar span, makeCall("$with_months", std::move(parts)));
+        span.type = typeOf(days.has_value());
         return span;
     }
 
     Scalar months;
     Scalar rest;
+    std::optional<Scalar> days;  // which `rest` includes
 };
+
+// The hours and the shorter parts of an interval with kSeparateDays.
+Result<Scalar> clockOf(const Scalar& span)
+{
+    FS_TRY(Scalar clock, makeCall("$clock", {span}));
+    clock.type.modifier = kOnlyHours;
+    return clock;
+}
 
 Scalar wholeLiteral(std::int64_t number) { return literalOf(TypeKind::kBigint, number); }
 
 Result<Scalar> shiftByInterval(const std::string& sign, Scalar time, const Scalar& span,
                                const OrdinaryCall& call)
 {
-    FS_TRY(const IntervalParts parts, IntervalParts::of(span));
+    FS_TRY(const IntervalParts parts, IntervalParts::of(span, hasSeparateDays(span.type)));
     if (time.type.kind == TypeKind::kTime) return call(sign, {std::move(time), parts.rest});
     FS_TRY(const Scalar months, makeCall(sign, {wholeLiteral(0), parts.months}));
     FS_TRY(Scalar shifted, call("add_months", {time, months}));
@@ -42,7 +67,12 @@ Result<Scalar> shiftByInterval(const std::string& sign, Scalar time, const Scala
     // A detour through local time would move an instant within a repeated hour.
     FS_TRY(const Scalar stays, makeCall("=", {parts.months, wholeLiteral(0)}));
     FS_TRY(shifted, makeCall("case", {stays, std::move(time), std::move(shifted)}));
-    return call(sign, {std::move(shifted), parts.rest});
+    if (!parts.days) return call(sign, {std::move(shifted), parts.rest});
+    FS_TRY(Scalar days, makeCall("*", {literalOf(TypeKind::kInterval, kDayMs), *parts.days}));
+    days.type.modifier = kCalendarDays;
+    FS_TRY(shifted, call(sign, {std::move(shifted), std::move(days)}));
+    FS_TRY(Scalar clock, clockOf(span));
+    return call(sign, {std::move(shifted), std::move(clock)});
 }
 
 Result<Scalar> intervalArithmetic(const std::string& name, Scalars operands,
@@ -53,16 +83,22 @@ Result<Scalar> intervalArithmetic(const std::string& name, Scalars operands,
     if (const DataType first = operands[0].type;
         adds && first.isTemporal() && first.kind != TypeKind::kInterval)
         return shiftByInterval(name, operands[0], operands.back(), call);
+    const bool separatesDays = std::ranges::any_of(operands, hasSeparateDays, &Scalar::type);
     Scalars months = operands;
+    Scalars days = operands;
     for (std::size_t i = 0; i < operands.size(); ++i) {
         if (!hasMonths(operands[i].type) && (!adds || operands[i].type.isNumber())) continue;
-        FS_TRY(const IntervalParts parts, IntervalParts::of(operands[i]));
+        FS_TRY(const IntervalParts parts, IntervalParts::of(operands[i], separatesDays));
         FS_TRY(months[i], makeCast(parts.months, {TypeKind::kDouble}));
+        FS_TRY(days[i], makeCast(parts.days.value_or(Scalar{}), {TypeKind::kDouble}));
         operands[i] = parts.rest;
     }
     IntervalParts result;
     FS_TRY(result.rest, call(name, std::move(operands)));
     FS_TRY(result.months, makeCall(name, std::move(months)));
+    if (separatesDays) {
+        FS_TRY(result.days, makeCall(name, std::move(days)));
+    }
     return result.joined();
 }
 
@@ -70,18 +106,21 @@ Result<Scalar> fieldOfInterval(const std::string& name, const Scalars& pair,
                                const OrdinaryCall& call)
 {
     const std::string field = lowerCase(pair[0].text);
-    FS_TRY(IntervalParts parts, IntervalParts::of(pair[1]));
+    FS_TRY(IntervalParts parts, IntervalParts::of(pair[1], hasSeparateDays(pair[1].type)));
     FS_TRY(const Scalar years, makeCall("/", {parts.months, wholeLiteral(12)}));
     FS_TRY(const Scalar months, makeCall("%", {parts.months, wholeLiteral(12)}));
-    if (field.starts_with("year") || field.starts_with("month")) {
-        // The dialect decides on the type of a field.
-        FS_TRY(const Scalar days, call(name, {textLiteral("day"), parts.rest}));
+    // The dialect decides on the type of a field.
+    FS_TRY(const Scalar days, call(name, {textLiteral("day"), parts.rest}));
+    if (field.starts_with("year") || field.starts_with("month"))
         return makeCast(field[0] == 'y' ? years : months, days.type);
-    }
+    if (parts.days && field.starts_with("day")) return makeCast(*parts.days, days.type);
     if (field.starts_with("quarter") || field.starts_with("dec") || field.starts_with("cent")
         || field.starts_with("millenn"))
         return call(name, pair);
-    if (field != "epoch") return call(name, {pair[0], parts.rest});
+    if (field != "epoch") {
+        FS_TRY(Scalar clock, parts.days ? clockOf(pair[1]) : parts.rest);
+        return call(name, {pair[0], std::move(clock)});
+    }
     // PostgreSQL counts 365.25 days for a year, and 30 for each further month.
     for (const auto& [count, ms] : {std::pair{years, 1461 * kDayMs / 4}, {months, 30 * kDayMs}}) {
         FS_TRY(const Scalar span, makeCall("*", {literalOf(TypeKind::kInterval, ms), count}));
@@ -165,6 +204,9 @@ std::optional<Result<DataType>> bindForeignType(const Syntax& typeName)
     const std::string name = upperCase(typeName["names"].items.back().text);
     const std::optional<ForeignKind> kind = named<ForeignKind>(name);
     if (!kind) return std::nullopt;
+    if (kind == ForeignKind::kCalendarInterval && typeName.dialect == SqlDialect::kPostgres
+        && !typeName.has("typmods"))
+        return postgresIntervalType();
     const std::vector<Syntax>& written = typeName["typmods"].items;
     std::vector<std::string> arguments;
     for (const Syntax& one : written)
@@ -225,8 +267,10 @@ Result<Scalar> aggregateWithMonths(BoundCall call,
         FS_TRY(call.arguments[0], makeCast(call.arguments[0], preciseType(TypeKind::kInterval)));
         return record(std::move(call));
     }
-    FS_TRY(IntervalParts parts, IntervalParts::of(call.arguments[0]));
-    for (Scalar* const part : {&parts.months, &parts.rest}) {
+    FS_TRY(IntervalParts parts,
+           IntervalParts::of(call.arguments[0], hasSeparateDays(call.arguments[0].type)));
+    for (Scalar* const part : {&parts.months, &parts.rest, parts.days ? &*parts.days : nullptr}) {
+        if (part == nullptr) continue;
         call.arguments = {*part};
         FS_TRY(*part, record(call));
     }

@@ -54,6 +54,18 @@ Result<Scalar> exactSpread(BoundCall call, Reduction reduction, const RecordAggr
                                 literalOf(TypeKind::kBoolean, reduction >= kStddevPop ? 1 : 0)}};
 }
 
+// The aggregate itself gives an array.
+Result<Scalar> jsonAggregate(const BoundCall& call, const RecordAggregate& record)
+{
+    FS_TRY(Scalar array, record(call));
+    if (call.function == "jsonb_agg")
+        return makeCast(std::move(array), {TypeKind::kJson, 0, TypeForm::kJsonb});
+    const Scalars& elements = call.arguments[0].arguments;
+    const bool hasLines = !elements.empty() && elements[0].type.kind == TypeKind::kJson
+                          && elements[0].type.detail != nullptr;
+    return spacedJson(std::move(array), hasLines ? ", \n " : ", ");
+}
+
 }  // namespace
 
 Status convertAggregateInput(BoundCall& call, const std::string& zone)
@@ -77,6 +89,7 @@ Result<Scalar> postgresAggregate(BoundCall call, const RecordAggregate& record)
 {
     using enum Reduction;
     const Reduction reduction = reductionOf(call.function).value_or(kCount);
+    if (reduction == kArrayAgg && call.function != "array_agg") return jsonAggregate(call, record);
     if (call.arguments.size() != 1
         || (reduction != kSum && reduction != kAvg && !measuresSpread(reduction)))
         return record(std::move(call));

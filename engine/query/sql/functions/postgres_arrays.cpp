@@ -2,8 +2,11 @@
 
 #include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/time_input.h"
 #include "engine/query/sql/functions/postgres_rules.h"
 #include "engine/query/sql/job_zone.h"
+
+#include <algorithm>
 
 namespace foreshard::sql::planner {
 namespace {
@@ -18,6 +21,29 @@ Result<Scalar> printedElements(Scalar array, const std::string& zone)
             FS_TRY(element, postgresCast(std::move(element), {TypeKind::kText}, zone));
             return isTruth ? makeCall("left", {element, literalOf(TypeKind::kBigint, 1)}) : element;
         });
+}
+
+// The default dialect would read such a constant by its own rules, and without the zone.
+Status convertArrayLiterals(const std::string& name, Scalars& arguments, const std::string& zone)
+{
+    const auto typed = std::ranges::find_if(arguments, &DataType::isTypedArray, &Scalar::type);
+    const bool takesElement =
+        isListedIn(" array_append array_prepend array_remove array_position ", name);
+    if (typed == arguments.end()
+        || (!takesOneType(name) && !takesElement && !isListedIn(" @> <@ && || array_cat ", name)))
+        return {};
+    DataType element = innermostOf(typed->type);
+    if (!isDateOrTime(element) && (element != DataType{TypeKind::kText} || takesElement)) return {};
+    element.modifier = 0;
+    if (element.isTemporal()) element.scale = preciseType(element.kind).scale;
+    for (Scalar& argument : arguments) {
+        if (!isConstantOf(argument, TypeKind::kText)
+            || argument.text.starts_with('{') == takesElement)
+            continue;
+        const DataType type = takesElement ? element : withInnermost(typed->type, element);
+        FS_TRY(argument, postgresCast(argument, type, zone));
+    }
+    return {};
 }
 
 }  // namespace
@@ -42,6 +68,7 @@ Status convertArrays(const std::string& name, Scalars& arguments, const std::str
     const bool buildsJson =
         name.starts_with("to_json") || name.find("_build_") != std::string::npos;
     const bool ignoresShape = isListedIn(" cardinality array_to_string @> <@ && ", name);
+    FS_TRY_STATUS(convertArrayLiterals(name, arguments, zone));
     if (ignoresShape) adaptArrayArguments(name, arguments);
     for (Scalar& array : arguments) {
         if (!array.type.isTypedArray()) continue;

@@ -162,6 +162,11 @@ Result<Scalar> replacedCall(const std::string& name, Scalars& arguments, const s
 {
     if (isListedIn(" round trunc floor ceil ceiling sign div ", name))
         return roundedNumber(name, arguments);
+    if (name == kBuildCompactObject) return makeCall("json_build_object", arguments);
+    if (name.starts_with("json_build_")) {
+        FS_TRY(Scalar container, makeCall(name, arguments));
+        return spacedJson(std::move(container));
+    }
     if (name == "trim_scale" && arguments.size() == 1 && arguments[0].type.isExact()) {
         FS_TRY(Scalar number, makeCast(arguments[0], preciseType(TypeKind::kNumeric)));
         return withModifier(std::move(number), kTrimmedScale);
@@ -194,7 +199,8 @@ bool returnsInt(const std::string& name)
 
 Result<Scalar> postgresCall(const std::string& name, Scalars arguments, const std::string& zone)
 {
-    if (arguments.empty()) return makeCall(name, {});
+    if (arguments.empty())
+        return makeCall(name == kBuildCompactObject ? "json_build_object" : name, {});
     FS_TRY_STATUS(convertArrays(name, arguments, zone));
     FS_TRY_STATUS(convertTexts(name, arguments, zone));
     FS_TRY_STATUS(convertJsonb(name, arguments));

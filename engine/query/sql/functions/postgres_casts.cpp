@@ -1,8 +1,13 @@
 #include "engine/query/pipeline/scalar/array_calls.h"
+#include "engine/query/pipeline/scalar/array_values.h"
 #include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/postgres_text.h"
+#include "engine/query/pipeline/scalar/time_input.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/pipeline/scalar/value_input.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/functions/postgres_arrays.h"
 #include "engine/query/sql/functions/postgres_rules.h"
 #include "engine/query/sql/job_zone.h"
@@ -16,17 +21,14 @@ Result<Scalar> postgresTimeText(Scalar time, const std::string& zone, bool isFor
                                       literalOf(TypeKind::kBoolean, isForJson ? 1 : 0)});
 }
 
-// Of the text of a CALENDAR_INTERVAL.
-Result<Scalar> withoutTrailingZeros(const Scalar& span)
-{
-    return makeCall("regexp_replace",
-                    {span, textLiteral(R"((\.\d*[1-9])0+$)"), textLiteral("\\1")});
-}
+bool isAnyInterval(DataType type) { return type.kind == TypeKind::kInterval || hasMonths(type); }
 
 Result<Scalar> postgresText(Scalar value, const std::string& zone)
 {
     const DataType type = value.type;
     if (type.isArray()) return postgresTextOfArray(std::move(value), zone);
+    if (type.kind == TypeKind::kInterval || isRecord(type))
+        return printedValue(std::move(value), zone);
     if (type.isTemporal()) return postgresTimeText(std::move(value), zone, false);
     if (type.kind == TypeKind::kDouble)
         return makeCall("$pg_float_text",
@@ -41,23 +43,46 @@ Result<Scalar> postgresText(Scalar value, const std::string& zone)
         .withAdvice("convert round(x, places) or trim_scale(x)");
 }
 
-Result<Scalar> timeOfText(const Scalar& text, DataType type, const std::string& zone)
+// `type` is a date, a time or an array of texts.
+Result<Scalar> inputOfText(const Scalar& text, DataType type, const std::string& zone)
 {
-    if (isLiteral(text)) FS_TRY_STATUS(makeCast(text, type));
-    if (isInstant(type))
-        return zone.empty() ? text : makeCall("$pg_time", {text, textLiteral(zone)});
-    return isLiteral(text) && writtenOffsetMs(text.text) == 0 ? text : makeCall("$pg_time", {text});
+    type.modifier = 0;
+    if (!isLiteral(text))
+        return Scalar{Scalar::Kind::kCall, type, kNullCell, "$pg_input", {text, textLiteral(zone)}};
+    if (text.cell == kNullCell) return Scalar{.type = type};
+    FS_TRY(const TimeZone rules, TimeZone::named(zone));
+    if (type.isArray()) {
+        Column array{type};
+        ValueContext context;
+        if (appendInputValue(array, text.text, rules, context))
+            return Scalar{Scalar::Kind::kLiteral, type, 0, std::string(array.texts[0])};
+    } else if (const std::optional<std::int64_t> cell = timeOfInput(text.text, type, rules)) {
+        return Scalar{Scalar::Kind::kLiteral, type, *cell};
+    }
+    FS_TRY_STATUS(type.isArray() ? text : makeCast(text, type));
+    const Error invalid{Errc::kInvalid, scalarText(text, {}) + " is not a valid "
+                                            + (type.isArray() ? "array" : typeText(type))};
+    return withState(
+        stateOfInvalid(type),
+        invalid.withAdvice(type.isArray() ? "write it like '{1,2}', with equally long parts"
+                                          : "write a time in the years 1 to 9999"));
+}
+
+// An INTERVAL has only a length, which cannot stand for these.
+bool needsCalendar(const Scalar& value)
+{
+    const std::optional<CalendarSpan> span =
+        isConstantOf(value, TypeKind::kText) ? parseCalendarSpan(value.text) : std::nullopt;
+    return span && (span->months != 0 || intervalDaysOfText(value.text) == kDaysOrHours);
 }
 
 // The value from which the default dialect's cast gives PostgreSQL's result.
 Result<Scalar> castOperand(Scalar value, DataType type, const std::string& zone)
 {
     const DataType from = value.type;
-    if (hasMonths(from) && type == DataType{TypeKind::kText}) return withoutTrailingZeros(value);
+    if (hasMonths(from) && type == DataType{TypeKind::kText}) return printedValue(value, zone);
     if (type.kind == TypeKind::kText) return postgresText(std::move(value), zone);
-    if (from.kind == TypeKind::kText
-        && (type.kind == TypeKind::kTimestamp || type.kind == TypeKind::kDate))
-        return timeOfText(value, type, zone);
+    if (from.kind == TypeKind::kText && isDateOrTime(type)) return inputOfText(value, type, zone);
     if (isReal(from) && type.isExact() && type.kind != TypeKind::kBigint)
         return makeCall("$pg_real_digits", {std::move(value)});
     if (type.isNumber() && !isReal(type) && isReal(from)) return widenedReal(std::move(value));
@@ -78,6 +103,7 @@ DataType numericTypeOf(const Scalar& value, DataType plain)
 bool needsFitting(const Scalar& operand, DataType type)
 {
     if (operand.type == type && operand.type.modifier == type.modifier) return false;
+    if (type.form == TypeForm::kForeign) return false;
     if (type.isTemporal())
         return (type.kind == TypeKind::kTimestamp || type.kind == TypeKind::kTime)
                && type.modifier % kFullTimePrecision != 0;
@@ -89,11 +115,23 @@ bool needsFitting(const Scalar& operand, DataType type)
 
 Result<Scalar> postgresCast(Scalar value, DataType type, const std::string& zone, bool isExplicit)
 {
+    if (value.type.kind == TypeKind::kText && type.isArray()
+        && innermostOf(type).kind != TypeKind::kJson) {
+        FS_TRY(value, inputOfText(value, arrayOf({TypeKind::kText}), {}));
+        const Result<Scalar> array = postgresCast(value, type, zone, isExplicit);
+        if (!array.ok() || !isLiteral(value) || isLiteral(*array)) return array;
+        return withState(stateOfInvalid(innermostOf(type)),
+                         Error{Errc::kInvalid, "'" + postgresArrayText(value.text, value.type)
+                                                   + "' is not a valid " + typeText(type)}
+                             .withAdvice("write it like '{1,2}', with elements of that type"));
+    }
     if (castsElements(value.type, type))
         return castElements(std::move(value), type, [&](Scalar element) {
             return postgresCast(std::move(element), innermostOf(type), zone, isExplicit);
         });
     if (isExplicit && type.scale == kAnyScale) type = numericTypeOf(value, type);
+    if (isExplicit && type.kind == TypeKind::kInterval && needsCalendar(value))
+        type = postgresIntervalType();
     if (type.kind == TypeKind::kInterval)
         type.modifier = isConstantOf(value, TypeKind::kText) ? intervalDaysOfText(value.text)
                         : value.type.kind == type.kind       ? value.type.modifier
@@ -104,7 +142,7 @@ Result<Scalar> postgresCast(Scalar value, DataType type, const std::string& zone
     }
     FS_TRY(value, castOperand(std::move(value), type, zone));
     if (isExplicit && type.kind == TypeKind::kText && type.form != TypeForm::kUuid
-        && type.modifier != 0) {
+        && type.form != TypeForm::kForeign && type.modifier != 0) {
         FS_TRY(value, makeCast(std::move(value), {TypeKind::kText}));
         FS_TRY(value, makeCall("left", {value, literalOf(TypeKind::kBigint, type.modifier)}));
     }
@@ -140,8 +178,21 @@ Result<Scalar> paddedChar(Scalar value)
 
 Result<Scalar> jsonOperand(Scalar value, const std::string& zone)
 {
+    if (isAnyInterval(value.type)) return printedValue(std::move(value), zone);
     if (value.type.isTemporal()) return postgresTimeText(std::move(value), zone, true);
-    return hasMonths(value.type) ? withoutTrailingZeros(value) : paddedChar(std::move(value));
+    return paddedChar(std::move(value));
+}
+
+Result<Scalar> printedValue(Scalar value, const std::string& zone)
+{
+    const Scalar modifier = literalOf(TypeKind::kBigint, value.type.modifier);
+    return makeCall("$pg_text", {std::move(value), textLiteral(zone), modifier});
+}
+
+Result<Scalar> spacedJson(Scalar container, const std::string& separator, const std::string& margin)
+{
+    return makeCall("$pg_spaced",
+                    {std::move(container), textLiteral(separator), textLiteral(margin)});
 }
 
 Result<Scalar> postgresSortKey(Scalar value)

@@ -28,6 +28,13 @@ Result<Scalar> withModifier(Scalar value, std::uint16_t modifier);
 Result<Scalar> widenedReal(Scalar value);
 Result<Scalar> paddedChar(Scalar value);
 Result<Scalar> jsonOperand(Scalar value, const std::string& zone);
+// The text that a client gets.
+Result<Scalar> printedValue(Scalar value, const std::string& zone);
+// An object or array with the white space that PostgreSQL's functions write.
+Result<Scalar> spacedJson(Scalar container, const std::string& separator = ", ",
+                          const std::string& margin = {});
+// json_build_object without white space, as in the JSON of a row.
+inline constexpr const char* kBuildCompactObject = "$compact_build_object";
 // A JSONB value gets the type that has PostgreSQL's order.
 Result<Scalar> postgresSortKey(Scalar value);
 

@@ -1,4 +1,5 @@
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/time_input.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/sql/functions/postgres_rules.h"
@@ -39,18 +40,50 @@ Result<Scalar> exactField(Scalars pair, const std::string& zone)
                       : makeCast(std::move(value), decimalType(9, 0));
 }
 
+// The default dialect counts each 24 hours as a day.
+Result<Scalar> fieldOfHours(const Scalar& span, bool wantsDays)
+{
+    FS_TRY(const Scalar days, makeCall("extract", {textLiteral("day"), span}));
+    FS_TRY(Scalar count, makeCall("*", {days, literalOf(TypeKind::kBigint, wantsDays ? 0 : 24)}));
+    if (wantsDays) return count;
+    FS_TRY(const Scalar hours, makeCall("extract", {textLiteral("hour"), span}));
+    return makeCall("+", {std::move(count), hours});
+}
+
 Result<Scalar> fieldOfTime(const std::string& name, const Scalars& pair, const std::string& zone)
 {
+    const std::string field = isLiteral(pair[0]) ? lowerCase(pair[0].text) : "";
+    if (pair[1].type.kind == TypeKind::kInterval && pair[1].type.modifier == kOnlyHours
+        && isListedIn(" day days hour hours ", field)) {
+        FS_TRY(Scalar count, fieldOfHours(pair[1], field[0] == 'd'));
+        return makeCast(std::move(count),
+                        name == "extract" ? decimalType(12, 0) : DataType{TypeKind::kDouble});
+    }
     if (name == "extract") return exactField(pair, zone);
-    const bool lacksFraction = !isLiteral(pair[0]) || lowerCase(pair[0].text).starts_with("millis");
+    const bool lacksFraction = !isLiteral(pair[0]) || field.starts_with("millis");
     FS_TRY(Scalar value, lacksFraction ? exactField(pair, zone) : makeCallInZone(name, pair, zone));
     return makeCast(std::move(value), {TypeKind::kDouble});
 }
 
 bool isTimeLiteral(const Scalar& value)
 {
+    const DataType local{TypeKind::kTimestamp, 0, TypeForm::kLocal};
+    // A number is also a span in seconds.
     return isConstantOf(value, TypeKind::kText) && !parseCalendarSpan(value.text)
-           && parseCell(value.text, {TypeKind::kTimestamp});
+           && timeOfInput(value.text, local, {});
+}
+
+// Converts the texts beside a TIME, which may have an offset.
+Status unifyTimesOfDay(Scalars& arguments)
+{
+    const DataType time = preciseType(TypeKind::kTime);
+    if (std::ranges::count(arguments, time, &Scalar::type) == 0) return {};
+    for (Scalar& argument : arguments) {
+        if (!isConstantOf(argument, TypeKind::kText) || !timeOfInput(argument.text, time, {}))
+            continue;
+        FS_TRY(argument, postgresCast(argument, time, {}));
+    }
+    return {};
 }
 
 // Converts times and their literals to the most general type among them.
@@ -75,6 +108,7 @@ Status unifyTimes(Scalars& arguments, const std::string& zone)
 
 Status convertTimeArguments(const std::string& name, Scalars& arguments, const std::string& zone)
 {
+    if (takesOneType(name)) FS_TRY_STATUS(unifyTimesOfDay(arguments));
     if (takesOneType(name) || name == "-" || name == "date_bin") return unifyTimes(arguments, zone);
     if (!isListedIn(" timezone date_trunc to_char ", name) || arguments.size() < 2) return {};
     Scalar& time = arguments[name == "to_char" ? 0 : 1];
@@ -176,20 +210,9 @@ std::uint16_t intervalDaysOfCall(const std::string& name, const Scalars& argumen
 // Compares the days that an interval's text names with the whole days of its length.
 std::uint16_t intervalDaysOfText(const std::string& written)
 {
-    constexpr const char* kLetters = "abcdefghijklmnopqrstuvwxyz";
-    const std::string text = lowerCase(written);
-    const bool hasUnits = text.find_first_of(kLetters) != std::string::npos;
-    // '1 02:00:00' begins with its days.
-    std::size_t end = !hasUnits && text.find(' ') < text.find(':') ? text.find(' ') : 0;
-    for (std::size_t at = 0; (at = text.find_first_of(kLetters, at)) != std::string::npos;) {
-        const bool isDays = text[at] == 'd' || text[at] == 'w';
-        at = std::min(text.size(), text.find_first_not_of(kLetters, at));
-        if (isDays) end = at;
-    }
-    if (end == 0) return kOnlyHours;
-    const auto days = parseCalendarSpan(text.substr(0, end) + (hasUnits ? "" : " days"));
-    const auto whole = parseCalendarSpan(text);
-    return days && whole && days->ms / kDayMs == whole->ms / kDayMs ? kCalendarDays : kDaysOrHours;
+    const std::optional<CalendarSpan> span = parseCalendarSpan(written);
+    if (!span || span->days == 0) return kOnlyHours;
+    return span->days == span->micros / (kDayMs * 1000) ? kCalendarDays : kDaysOrHours;
 }
 
 Result<Scalar> withImpliedTimeBound(Scalar condition)

@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/sql/binding/bind_call.h"
 #include "engine/query/sql/binding/parameter_types.h"
+#include "engine/query/sql/functions/postgres_rules.h"
 #include "engine/query/sql/job_zone.h"
 
 #include <algorithm>
@@ -17,7 +18,27 @@ Result<Scalar> objectOf(const Catalog& catalog, TextPosition at,
     Scalars arguments;
     for (std::size_t i = 0; i < names.size(); ++i)
         arguments.insert(arguments.end(), {textLiteral(names[i]), values[i]});
-    return bindCall(catalog, at, "json_build_object", std::move(arguments));
+    return bindCall(catalog, at, catalog.isPostgres() ? kBuildCompactObject : "json_build_object",
+                    std::move(arguments));
+}
+
+Result<DataType> rowTypeOf(TextPosition at, const std::vector<std::string>& names,
+                           const Scalars& values)
+{
+    Fields members;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        DataType type = declaredTypeOf(values[i].type);
+        if (depthOf(type) + 2 >= TypeDetail::kDepthMax)
+            return tooLargeAt(at, "the row", TypeDetail::kDepthMax - 2, "levels");
+        if (type.kind == TypeKind::kNull) type = {TypeKind::kText};
+        members.push_back({names[i],
+                           {.kind = type.kind,
+                            .scale = type.scale,
+                            .form = type.form,
+                            .modifier = type.modifier,
+                            .detail = type.detail}});
+    }
+    return members.empty() ? DataType{TypeKind::kJson} : rowOf(std::move(members));
 }
 
 Result<Scalar> joinedTests(TextPosition at, const char* connective, Scalars tests)
@@ -85,21 +106,9 @@ Result<Scalar> compareWrittenRows(const Catalog& catalog, const std::string& sym
 Result<Scalar> makeRow(const Catalog& catalog, TextPosition at,
                        const std::vector<std::string>& names, const Scalars& values)
 {
-    Fields members;
-    for (std::size_t i = 0; i < names.size(); ++i) {
-        DataType type = declaredTypeOf(values[i].type);
-        if (depthOf(type) + 2 >= TypeDetail::kDepthMax)
-            return tooLargeAt(at, "the row", TypeDetail::kDepthMax - 2, "levels");
-        if (type.kind == TypeKind::kNull) type = {TypeKind::kText};
-        members.push_back({names[i],
-                           {.kind = type.kind,
-                            .scale = type.scale,
-                            .form = type.form,
-                            .modifier = type.modifier,
-                            .detail = type.detail}});
-    }
+    FS_TRY(const DataType type, rowTypeOf(at, names, values));
     FS_TRY(Scalar object, objectOf(catalog, at, names, values));
-    return members.empty() ? object : makeCast(std::move(object), rowOf(std::move(members)));
+    return makeCast(std::move(object), type);
 }
 
 Result<Scalar> bindRowValue(const Catalog& catalog, const Syntax& node, ExpressionBinder& binder)
@@ -111,7 +120,8 @@ Result<Scalar> bindRowValue(const Catalog& catalog, const Syntax& node, Expressi
     return makeRow(catalog, node.at, names, values);
 }
 
-// The result is plain JSON, because the process would keep the names in a type until it ends.
+// The result's type lacks the names, because the process would keep them until it ends. Sinks need
+// the names of members, so in a job the result is plain JSON.
 Result<Scalar> bindWholeRow(const Catalog& catalog, TextPosition at, const Relation& rows,
                             const std::string& table)
 {
@@ -126,6 +136,10 @@ Result<Scalar> bindWholeRow(const Catalog& catalog, TextPosition at, const Relat
         isOptional = column.isOptional;
     }
     FS_TRY(Scalar object, objectOf(catalog, at, names, values));
+    if (catalog.isPostgres() && catalog.isOfClient()) {
+        FS_TRY(const DataType type, rowTypeOf(at, std::vector<std::string>(names.size()), values));
+        FS_TRY(object, makeCast(std::move(object), type));
+    }
     if (!isOptional) return object;
     FS_TRY(const Scalar isMissing, testNulls(at, values, true));
     return callAt(at, "case", {isMissing, Scalar{}, std::move(object)});

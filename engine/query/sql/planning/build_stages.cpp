@@ -1,5 +1,6 @@
 #include "engine/query/pipeline/row_batch.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/type_modifier.h"
 #include "engine/query/sql/explain.h"
 #include "engine/query/sql/planning/branch.h"
 #include "engine/query/sql/planning/change_rules.h"
@@ -70,6 +71,9 @@ std::vector<std::uint8_t> timeDigitsAt(const ScanNode& scan, const Scalars& row)
     for (std::size_t i = 0; i < row.size(); ++i) {
         const auto place = std::ranges::find(scan.columns, idOf(row[i])) - scan.columns.begin();
         digits[i] = scan.table.rules->timeDigits.at(static_cast<std::size_t>(place));
+        if (const DataType type = innermostOf(row[i].type);
+            type.isExact() && type.kind != TypeKind::kBigint)
+            digits[i] = kKeepsAllPlaces;
     }
     return digits;
 }
@@ -173,6 +177,8 @@ public:
         else if (scan.isTimed)
             table.timeColumn = placeIn(row, graph_.column(*scan.time));
         table.columns = fieldsOf(row, graph_);
+        for (Field& field : table.columns)
+            if (field.type.isTypedArray()) field.type.modifier = kStrictInput;
         flow_ = {Branch(true, plan_.sources.size(), row.size(), positionsIn(row))};
         if (table.rules) table.rules->timeDigits = timeDigitsAt(scan, row);
         if (keepsChangedRows(table)) FS_TRY_STATUS(addChangeStage(scan, table, row));

@@ -172,6 +172,7 @@ void listTypes(const CatalogSubject& /*subject*/, CatalogRowWriter& rows)
 {
     for (const PgType& type : allTypes()) {
         const std::string name = type.name;
+        const bool isPseudo = type.oid == kRecordOid;
         for (const bool isArray : {false, true}) {
             const PgType* const scalar = isArray ? nullptr : &type;
             const std::int64_t bytes = isArray ? -1 : name == "name" ? kNameBytes : type.bytes;
@@ -181,8 +182,10 @@ void listTypes(const CatalogSubject& /*subject*/, CatalogRowWriter& rows)
                       {"typowner", kOwner},
                       {"typlen", bytes},
                       {"typbyval", bytes > 0 && bytes <= 8},
-                      {"typtype", "b"},
-                      {"typcategory", isArray ? "A" : categoryOf(type)},
+                      {"typtype", isPseudo ? "p" : "b"},
+                      {"typcategory", isPseudo  ? "P"
+                                      : isArray ? "A"
+                                                : categoryOf(type)},
                       {"typisdefined", true},
                       {"typdelim", ","},
                       {"typelem", isArray ? type.oid : 0},

@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/scalar/json/json_forms.h"
 
 #include "engine/common/base/hex.h"
+#include "engine/common/base/letter_case.h"
 #include "engine/connectors/format/field_values.h"
 #include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/numeric.h"
@@ -132,6 +133,28 @@ std::optional<Bytes> arrayOfLiteral(BytesView text)
     }
     if (isNull(Validator().valueOf(out))) return std::nullopt;
     return out;
+}
+
+std::optional<Bytes> arrayOfPostgresLiteral(BytesView text)
+{
+    Bytes quoted;
+    while (!text.empty()) {
+        const bool isQuoted = text[0] == '"';
+        const BytesView ends = isQuoted ? "\"" : ",{}\"";
+        std::size_t end = isQuoted ? 1 : 0;
+        while (end < text.size() && !ends.contains(text[end]))
+            end += text[end] == '\\' ? 2U : 1U;
+        const BytesView element = text.substr(0, isQuoted || end == 0 ? end + 1 : end);
+        const BytesView word = withoutWhiteSpace(element);
+        text.remove_prefix(element.size());
+        // The last backslash may escape a blank.
+        const std::size_t kept = word.ends_with('\\') && word.end() != element.end() ? 1 : 0;
+        if (!isQuoted && word.contains('\\'))
+            quoted.append(1, '"').append(word.data(), word.size() + kept) += '"';
+        else
+            quoted += sameName(word, "null") ? "NULL" : element;
+    }
+    return arrayOfLiteral(quoted);
 }
 
 }  // namespace foreshard::sql::json

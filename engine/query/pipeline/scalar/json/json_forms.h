@@ -13,5 +13,8 @@ void appendCanonical(Bytes& out, BytesView value);
 void appendCompact(Bytes& out, BytesView value);
 // Converts PostgreSQL's {1,"a b",NULL} to JSON. Nothing: the text is not in that form.
 std::optional<Bytes> arrayOfLiteral(BytesView text);
+// The same, but as in PostgreSQL, NULL may have any letter case, and a backslash also escapes
+// outside of quotes. Stored plans depend on the results of the former.
+std::optional<Bytes> arrayOfPostgresLiteral(BytesView text);
 
 }  // namespace foreshard::sql::json

@@ -1,0 +1,23 @@
+#pragma once
+// Converts a text that a client has written to a value of a declared type, as PostgreSQL does in an
+// assignment. INSERT, COPY, HTTP and the casts of the dialect postgresql share it.
+#include "engine/common/model/job/time_zone.h"
+#include "engine/query/pipeline/scalar/kernel.h"
+
+#include <expected>
+
+namespace foreshard::sql {
+
+// Such a value is refused, because its unit is unknown.
+bool isNumberForTime(BytesView text, DataType type);
+
+// Appends a value within the limits of the column's type, or says why the text is none. `zone`
+// applies to an instant without an offset. An array may be in PostgreSQL's form or in JSON.
+std::expected<void, SqlState> appendInputValue(Column& column, BytesView text, const TimeZone& zone,
+                                               ValueContext& context);
+
+class FunctionTable;
+// $pg_input(text, zone) casts to a date, a time or an array of texts.
+void addInputFunctions(FunctionTable& table);
+
+}  // namespace foreshard::sql
