@@ -116,12 +116,24 @@ Status ProgressTable::deleteAllPartitions()
 Result<std::vector<std::string>> ProgressTable::readIfEmpty(const std::string& table,
                                                             bool allPartitions)
 {
-    SqlStatement select = onRows(dialect_.isPostgres ? "SELECT string_agg(progress,'|')"
-                                                     : "SELECT group_concat(progress,'|')",
-                                 allPartitions);
+    SqlStatement select = onRows(selectAll(), allPartitions);
     select.text += " AND NOT EXISTS (SELECT 1 FROM " + table + ')';
     FS_TRY(const std::string texts, connection_.run(select));
     return sql_values::piecesOf(texts, '|');
+}
+
+Result<std::vector<std::string>> ProgressTable::readWithCount(const std::string& table)
+{
+    SqlStatement select = onRows(selectAll(), true);
+    select.text = "SELECT (SELECT count(*) FROM " + table + ") || '|' || (" + select.text + ')';
+    FS_TRY(const std::string texts, connection_.run(select));
+    return sql_values::piecesOf(texts, '|');
+}
+
+std::string ProgressTable::selectAll() const
+{
+    return dialect_.isPostgres ? "SELECT string_agg(progress,'|')"
+                               : "SELECT group_concat(progress,'|')";
 }
 
 Status ProgressTable::writeRecords(const std::string& text)

@@ -36,6 +36,8 @@ public:
     // From one snapshot: nothing if `table` has rows, otherwise the progress of this writer or of
     // all partitions.
     Result<std::vector<std::string>> readIfEmpty(const std::string& table, bool allPartitions);
+    // From one snapshot: the number of rows in `table`, and then the progress of all partitions.
+    Result<std::vector<std::string>> readWithCount(const std::string& table);
 
     // The text of TableRecord.
     Result<std::string> readRecords() { return readRow(sinkName_ + ":tables"); }
@@ -43,6 +45,7 @@ public:
 
 private:
     Result<std::string> readRow(const std::string& name);
+    std::string selectAll() const;
     SqlStatement onRows(const std::string& verb, bool allPartitions) const;
 
     SqlConnection& connection_;

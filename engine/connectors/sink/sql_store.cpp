@@ -1,7 +1,9 @@
 #include "engine/connectors/sink/sql_store.h"
 
 #include "engine/common/base/error_reason.h"
+#include "engine/common/wire/output_codec.h"
 #include "engine/connectors/sink/bulk_rows.h"
+#include "engine/connectors/sink/keyed_messages.h"
 #include "engine/connectors/sink/table_binding.h"
 
 #include <algorithm>
@@ -19,6 +21,17 @@ bool isOccupied(const StoreProgress& progress)
 {
     const auto mark = progress.marks.find(kOccupiedMark);
     return mark != progress.marks.end() && mark->second == progress.writer;
+}
+
+// A SQL job's insertions minus its retractions, modulo 2^64, and the writer that has counted them.
+constexpr const char* kRowsMark = "rows";
+constexpr const char* kRowsWriterMark = "rows.writer";
+
+bool hasRowCount(const StoreProgress& progress)
+{
+    const auto mark = progress.marks.find(kRowsWriterMark);
+    return mark != progress.marks.end() && mark->second == progress.writer
+           && progress.marks.contains(kRowsMark);
 }
 
 }  // namespace
@@ -59,9 +72,46 @@ Result<TablePlan> SqlStore::plan(const SqlTable& table, const std::string& recor
     const bool looksWritten =
         stored.column("_offset") != nullptr || (table.name == name_ && isLogOrSql);
     const bool predatesRecords = records.empty() && !progress_.known().empty() && looksWritten;
+    const bool mayDelete = clearing == Clearing::kRows || clearing == Clearing::kEarlierJob;
+    FS_TRY(const std::uint64_t added,
+           mayDelete && stored.exists && stored.may("SELECT") && !table.hasPrimaryKey
+               ? countAddedRows(stored)
+               : std::uint64_t{0});
     return planTable(*connection_,
                      {table, stored, TableRecord(records, table.name), tables_.dialect()},
-                     {clearing, options_.keepsExistingRows, predatesRecords});
+                     {clearing, options_.keepsExistingRows, predatesRecords, added});
+}
+
+// 0 unless all writers have counted their rows.
+Result<std::uint64_t> SqlStore::countAddedRows(const CatalogTable& table)
+{
+    FS_TRY(const std::vector<std::string> texts, progress_.readWithCount(table.sql()));
+    std::uint64_t own = 0;
+    for (std::size_t i = 1; i < texts.size(); ++i) {
+        const Result<StoreProgress> one = parseProgress(texts[i]);
+        if (!one.ok() || !hasRowCount(*one) || one->marks.contains(kRefusedMark)) return 0;
+        own += one->marks.at(kRowsMark);
+    }
+    const std::uint64_t all = texts.size() > 1 ? std::strtoull(texts[0].c_str(), nullptr, 10) : 0;
+    return all - std::min(all, own);
+}
+
+// The count begins with a writer's first progress, so it lacks no row.
+void SqlStore::countRows(Batches batches, StoreProgress& progress) const
+{
+    const SqlTable& table = bound_.front();
+    if (table.hasPrimaryKey || (!progress_.known().empty() && !progress.marks.contains(kRowsMark)
+                                && !hasCleared_))
+        return;
+    std::uint64_t& count = progress.marks[kRowsMark];
+    progress.marks[kRowsWriterMark] = progress.writer;
+    OutputRow row;
+    for (const OutputBatch& batch : batches) {
+        count += batch.rows;
+        if (table.effect != RowEffect::kChanges) continue;
+        for (OutputUnpacker rows(batch.packed); rows.next(row);)
+            if (isRetraction(table.effect, row)) count -= 2;
+    }
 }
 
 Result<std::string> SqlStore::preview(Clearing clearing)
@@ -81,6 +131,7 @@ Result<std::string> SqlStore::preview(Clearing clearing)
 Status SqlStore::begin(Clearing clearing)
 {
     bound_.clear();
+    hasCleared_ = deletesRows(clearing);
     if (!rewriting_) FS_TRY_STATUS(connection_->beginTransaction());
     FS_TRY_STATUS(progress_.locate());
     FS_TRY(const std::string creation, progress_.creation());
@@ -162,6 +213,10 @@ Status SqlStore::checkNotEmptied()
 Status SqlStore::compare(StoreProgress& progress)
 {
     if (!isOccupied(progress)) progress.marks.erase(kOccupiedMark);
+    if (!hasRowCount(progress)) {
+        progress.marks.erase(kRowsMark);
+        progress.marks.erase(kRowsWriterMark);
+    }
     FS_TRY_STATUS(bindTables());
     return checkNotEmptied();
 }
@@ -208,6 +263,7 @@ Status SqlStore::writeRows(Batches batches, StoreProgress& progress, bool findsR
 Status SqlStore::write(Batches batches, StoreProgress& progress, bool findsRefusedRows)
 {
     if (progress.marks.contains(kOccupiedMark)) progress.marks[kOccupiedMark] = progress.writer;
+    countRows(batches, progress);
     const auto marks = progress.marks;
     FS_TRY_STATUS(progress_.replace(progressText(progress)));
     FS_TRY_STATUS(connection_->runAll(setup_));
@@ -242,7 +298,9 @@ Status SqlStore::commit(std::span<const OutputBatch> batches, StoreProgress& pro
         progress.marks = marks;
         status = transact(batches, progress, true);
     }
-    if (status.ok()) setup_.clear();
+    if (!status.ok()) return status;
+    setup_.clear();
+    hasCleared_ = false;
     return status;
 }
 

@@ -43,6 +43,8 @@ private:
     RefusedRows refusedRows();
     Result<CatalogTable> readCatalog(const SqlTable& table);
     Result<TablePlan> plan(const SqlTable& table, const std::string& records, Clearing clearing);
+    Result<std::uint64_t> countAddedRows(const CatalogTable& table);
+    void countRows(Batches batches, StoreProgress& progress) const;
     Status bindTables();
     Status checkNotEmptied();
     Status markFilled(std::size_t table, const RowCounts& rows, StoreProgress& progress);
@@ -58,6 +60,7 @@ private:
     std::vector<SqlTable> bound_;     // as the database has them; empty: not read yet
     std::vector<SqlStatement> setup_;  // for the next transaction
     bool rewriting_ = false;           // a transaction is open until endRewrite()
+    bool hasCleared_ = false;          // begin() has deleted the job's rows, and none was written
 };
 
 }  // namespace foreshard

@@ -105,7 +105,9 @@ SELECT string_agg(concat_ws(chr(31), attname, type, typcategory,
     atthasdef OR attacl IS NOT NULL OR col_description(attrelid, attnum) IS NOT NULL
       OR attnotnull AND NOT EXISTS (SELECT FROM pg_index
            WHERE indrelid = attrelid AND indisprimary AND attnum = ANY (indkey)),
-    coalesce(users, ''), viewed), chr(30) ORDER BY attnum)
+    coalesce(users, ''), viewed,
+    CASE WHEN attidentity <> '' THEN 'nextval()' ELSE (SELECT pg_get_expr(adbin, adrelid)
+      FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum) END), chr(30) ORDER BY attnum)
 FROM base JOIN pg_type t ON t.oid = type AND typtype <> 'd'
   JOIN pg_attribute ON attrelid = $1::oid AND attnum = number,
   LATERAL (SELECT string_agg(DISTINCT coalesce('view ' || ev_class::regclass::text,
@@ -149,7 +151,7 @@ WHERE m.type IN ('table', 'view') AND m.name = ? COLLATE NOCASE)";
 constexpr const char* kSqliteColumns = R"(
 SELECT group_concat(name || char(31) || ("notnull" AND dflt_value IS NULL AND NOT hidden
     AND NOT (pk AND type LIKE 'integer')) || char(31) || (hidden > 1) || char(31) || (pk > 0)
-    || char(31) || type, char(30))
+    || char(31) || type || char(31) || coalesce(dflt_value, ''), char(30))
 FROM pragma_table_xinfo(?))";
 
 constexpr const char* kSqliteIndexes = R"(
@@ -186,12 +188,20 @@ Status readKeySuffix(SqlConnection& connection, CatalogTable& table)
 
 Status readPostgresColumns(SqlConnection& connection, CatalogTable& table)
 {
-    FS_TRY(const auto rows, catalogRows(connection, {kPostgresColumns, {table.identity}}, 10));
+    FS_TRY(const auto rows, catalogRows(connection, {kPostgresColumns, {table.identity}}, 11));
     for (const CatalogRow& row : rows) {
         SqlColumnType type{0, row[2][0], row[3]};
         std::from_chars(row[1].data(), row[1].data() + row[1].size(), type.oid);
-        table.columns.push_back({row[0], type, isSet(row[4]), isSet(row[5]), isSet(row[6]),
-                                 isSet(row[7]), row[8], isSet(row[9])});
+        table.columns.push_back({row[0],
+                                 type,
+                                 isSet(row[4]),
+                                 isSet(row[5]),
+                                 isSet(row[6]),
+                                 isSet(row[7]),
+                                 row[8],
+                                 isSet(row[9]),
+                                 {},
+                                 row[10]});
     }
     return {};
 }
@@ -263,11 +273,12 @@ Status readSqliteTable(SqlConnection& connection, const SqlTableName& name, Cata
     table.mayAlter = found[0][1] == "table";
     table.definition = found[0][3];
     if (table.definition.find(kCreatorComment) != std::string::npos) table.identity = "comment";
-    FS_TRY(const auto columns, catalogRows(connection, {kSqliteColumns, {table.name}}, 5));
+    FS_TRY(const auto columns, catalogRows(connection, {kSqliteColumns, {table.name}}, 6));
     CatalogIndex primary{"", true, true};
     for (const CatalogRow& row : columns) {
         table.columns.push_back({row[0], {}, isSet(row[1]), isSet(row[2])});
         table.columns.back().sqliteType = row[4];
+        table.columns.back().initial = row[5];
         if (!isSet(row[3])) continue;
         table.autoKey = primary.columns.empty() && lowerCase(row[4]) == "integer" ? row[0] : "";
         primary.columns.push_back(row[0]);

@@ -22,6 +22,7 @@ struct CatalogColumn {
     std::string usedBy = {};  // the user's views, indexes and triggers
     bool inView = false;
     std::string sqliteType = {};  // as declared
+    std::string initial = {};     // the expression of its default
 };
 
 struct CatalogIndex {

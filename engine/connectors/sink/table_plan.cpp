@@ -37,6 +37,24 @@ bool altersValues(const CatalogColumn& column, CellType values, const SqlDialect
     return isFor(CellType::kDate) || isFor(CellType::kBoolean);
 }
 
+// The condition that the column has a value which the database has not chosen. Empty if that
+// cannot be told, as with the default now().
+std::string hasOwnValue(const CatalogColumn& column, const CatalogTable& table)
+{
+    const std::string name = sqlName(column.name);
+    const std::string initial = lowerCase(column.initial);
+    if (column.generated || column.name == table.autoKey || column.usedBy.contains("trigger ")
+        || table.hasTriggers)
+        return {};
+    if (initial.empty() || initial.starts_with("null")) return name + " IS NOT NULL";
+    if (initial.find_first_of("'-+.0123456789") != 0 && initial != "true" && initial != "false")
+        return {};
+    const bool lacksEquality =
+        column.type.category == 'G' || column.type.sql == "json" || column.type.sql == "xml";
+    return lacksEquality ? name + "::text <> (" + column.initial + ")::text"
+                         : name + " <> (" + column.initial + ')';
+}
+
 class TablePlanner {
 public:
     TablePlanner(SqlConnection& connection, const TableShapes& shapes, const TableRequest& request)
@@ -118,6 +136,8 @@ private:
             !keepsRows_ && shapes_.record.has(TableRecord::kCreated, stored_.identity);
         if (!plan_.createdByJob) {
             plan_.record.add(unknownOrigin_ ? TableRecord::kUnknown : TableRecord::kFound);
+            for (const SqlTable::Column& column : wanted_.columns)
+                plan_.record.add(TableRecord::kWritten, lowerCase(column.name));
             FS_TRY_STATUS(planUserColumns());
             return planKey();
         }
@@ -233,6 +253,10 @@ private:
                 "cannot be rewritten: through a foreign key, deleting its rows would also change "
                     + (stored_.cascades.to.empty() ? "the rows of others" : stored_.cascades.to),
                 "make that key ON DELETE NO ACTION INITIALLY DEFERRED, or use another table");
+        if (request_.clearing != Clearing::kAnyRows && !unknownOrigin_) {
+            FS_TRY_STATUS(shared_ ? Status{} : checkNoAddedRows());
+            FS_TRY_STATUS(checkNoAddedValues(where));
+        }
         const std::string rows = " FROM " + stored_.sql() + " AS t" + where;
         add({"DELETE" + rows});
         const Error kept = refuse("cannot be rewritten: a trigger, rule or policy keeps its rows",
@@ -243,12 +267,49 @@ private:
                 ? "deletes the job's " + countedRows(count) + " of table " + stored_.sql()
                 : "deletes all rows of table " + stored_.sql() + " (" + countedRows(count) + ')';
         const std::string others = listOf(stored_.columns, [this](const CatalogColumn& column) {
-            const bool own = isWritten(column)
-                             || shapes_.record.has(TableRecord::kColumn, lowerCase(column.name));
-            return own || column.generated ? "" : sqlName(column.name);
+            return isOfJob(column) || column.generated ? "" : sqlName(column.name);
         });
         if (!others.empty()) plan_.deletions += ", including the values in " + others;
         return {};
+    }
+
+    Status checkNoAddedRows()
+    {
+        std::string count = std::to_string(request_.addedRows);
+        for (const CatalogColumn& column : stored_.columns) {
+            if (!shapes_.record.has(TableRecord::kMarker, lowerCase(column.name))) continue;
+            FS_TRY(count, countRows(" WHERE " + sqlName(column.name) + " IS NULL"));
+        }
+        if (count == "0") return {};
+        return refuse("cannot be rewritten: that would delete " + countedRows(count)
+                          + " that the job has not written",
+                      "remove them yourself, or let `foreshard resink --force` delete them first");
+    }
+
+    Status checkNoAddedValues(const std::string& where)
+    {
+        for (const CatalogColumn& column : stored_.columns) {
+            const std::string condition = isOfJob(column) ? "" : hasOwnValue(column, stored_);
+            if (condition.empty()) continue;
+            FS_TRY(const std::string count,
+                   connection_.run({"SELECT count(CASE WHEN " + condition + " THEN 1 END) FROM "
+                                    + stored_.sql() + " AS t" + where}));
+            if (count != "0")
+                return refuse("cannot be rewritten: that would delete the values of its column "
+                                  + sqlName(column.name) + " in " + countedRows(count),
+                              "save them and reset the column, or let `foreshard resink --force` "
+                              "delete them first");
+        }
+        return {};
+    }
+
+    // Of this job or the previous one.
+    bool isOfJob(const CatalogColumn& column) const
+    {
+        const std::string name = lowerCase(column.name);
+        return isWritten(column) || shapes_.record.has(TableRecord::kColumn, name)
+               || shapes_.record.has(TableRecord::kWritten, name)
+               || shapes_.record.has(TableRecord::kMarker, name) || name.starts_with("_whole_");
     }
 
     bool isWritten(const CatalogColumn& column) const

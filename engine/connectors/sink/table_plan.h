@@ -10,6 +10,7 @@ struct TableRequest {
     Clearing clearing = Clearing::kNothing;
     bool keepsExistingRows = false;
     bool predatesRecords = false;  // an earlier release wrote the table
+    std::uint64_t addedRows = 0;   // that the table is known to have besides the job's
 };
 
 struct TablePlan {

@@ -20,6 +20,7 @@ public:
     static constexpr const char* kShared = "shared";    // some rows are not the job's
     static constexpr const char* kMarker = "marker";    // with a column that only the job sets
     static constexpr const char* kLedger = "ledger";    // a second table lists the job's keys
+    static constexpr const char* kWritten = "written";  // with a column of a found table
     static constexpr const char* kByValues = "by-values";
     static constexpr const char* kWholeKeys = "whole-keys";
 

@@ -29,6 +29,9 @@ std::vector<std::string> ChangePlan::describe() const
     const char* const rows = discards && !edit ? " and keeps the old job's outputs" : "";
     for (const std::string& sink : sinks.detached)
         phrases.push_back("sink " + sink + " is detached" + rows);
+    for (const std::string& output : recomputed)
+        phrases.push_back(output
+                          + " is unchanged, but loses its results, and the new ones may differ");
     phrases.insert(phrases.end(), losses.begin(), losses.end());
     return phrases;
 }

@@ -46,6 +46,8 @@ struct ChangePlan {
     bool mayHaveLostPosition = false;  // a source may not continue where the stored job has stopped
     std::vector<std::string> notes = {};
     std::vector<std::string> losses = {};  // why the new results may lack input
+    // Unchanged outputs that an edit would have kept. Their new rows may differ, as after lookups.
+    std::vector<std::string> recomputed = {};
 
     bool isPartial() const { return !losses.empty(); }
     // The outputs, notes, detached sinks and losses.
@@ -53,7 +55,10 @@ struct ChangePlan {
     // The same in one line, after `first`.
     std::string text(std::string first = {}) const;
     // For a client of a cluster.
-    JobChangePlan report() const { return {method, discards, isPartial(), describe()}; }
+    JobChangePlan report() const
+    {
+        return {method, discards, isPartial() || !recomputed.empty(), describe()};
+    }
 };
 
 }  // namespace foreshard

@@ -54,6 +54,9 @@ public:
     Result<ChangePlan> run()
     {
         Result<ChangePlan> best = choose();
+        if (best.ok() && best->method == JobMethod::kReprocess
+            && request_.reprocessing == Reprocessing::kAlsoIfEditFails && !request_.confirmed)
+            best->recomputed = unchangedOutputs();
         if (!best.ok() || !best->isPartial() || !best->edit
             || facts_.reprocessesFrom != OutputOrigin::kSource
             || mutant(Mutant::kPlanAvoidableLoss))
@@ -101,6 +104,22 @@ private:
                JobEdit::between(*facts_.stored, *facts_.wanted, facts_.partitions, scope));
         if (edit) edit_ = std::make_shared<JobEdit>(std::move(*edit));
         return {};
+    }
+
+    std::vector<std::string> unchangedOutputs() const
+    {
+        std::shared_ptr<const JobEdit> edit = edit_;
+        if (facts_.isFailing && facts_.stored && facts_.wanted)
+            if (auto other = JobEdit::between(*facts_.stored, *facts_.wanted, facts_.partitions,
+                                              sql::AppliesTo::kAllInput);
+                other.ok() && *other)
+                edit = std::make_shared<JobEdit>(std::move(**other));
+        std::vector<std::string> names;
+        // Otherwise reprocessing is all that the user can have asked for.
+        if (!edit || (!facts_.isFailing && !edit->changesOutputs())) return names;
+        for (std::size_t i = 0; i < edit->outputs.size(); ++i)
+            if (edit->outputs[i].keptFrom) names.push_back(edit->outputs[i].name);
+        return names;
     }
 
     Result<ChangePlan> repeat(JobMethod method)

@@ -2,6 +2,7 @@
 
 #include "engine/cluster/jobs/catalog_keeper.h"
 #include "engine/common/env/real/files/posix_disk.h"
+#include "engine/common/env/real/files/private_file.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/server/catalog/catalog_script.h"
 #include "engine/storage/control_log/single_control_log.h"
@@ -19,7 +20,8 @@ Status writeScriptFile(const JobCatalog& catalog, const Roster& roster, const st
         if (isDone) return {};
         return Error{Errc::kIo, "write " + path + ": " + std::generic_category().message(errno)};
     };
-    const std::unique_ptr<FILE, int (*)(FILE*)> file(std::fopen(path.c_str(), "wxe"), std::fclose);
+    FS_TRY_STATUS(writePrivate(path, {}));
+    const std::unique_ptr<FILE, int (*)(FILE*)> file(std::fopen(path.c_str(), "r+e"), std::fclose);
     FS_TRY_STATUS(check(file != nullptr));
     FS_TRY_STATUS(catalog::writeCatalogScript(catalog, roster.replica, [&](BytesView text) {
         return check(std::fwrite(text.data(), 1, text.size(), file.get()) == text.size());
@@ -44,7 +46,7 @@ Status backUpCatalog(const JobCatalog& catalog, const Roster& roster, const std:
     const std::string sinks = catalog::sinksScript(catalog);
     PosixDisk disk;
     Status status = writeScriptFile(catalog, roster, partial);
-    if (status.ok() && !sinks.empty()) status = disk.writeWhole(backup.at(kSinksScript), sinks);
+    if (status.ok() && !sinks.empty()) status = writePrivate(backup.at(kSinksScript), sinks);
     if (status.ok()) status = disk.rename(partial, backup.at(kCatalogScript));
     if (status.ok()) return {};
     static_cast<void>(disk.remove(partial));

@@ -15,7 +15,9 @@
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/table/stored_plan.h"
+#include "engine/server/backup/restored_slots.h"
 #include "engine/server/backup/sink_match.h"
+#include "engine/server/host/pipeline_options.h"
 #include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/checkpoint_upload.h"
 #include "engine/server/partition/partition_options.h"
@@ -172,6 +174,9 @@ Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, co
         old.push_back(std::move(saved));
     }
     FS_TRY(std::shared_ptr<BrokerLogs> logs, openBrokerLogs(roster.replica, storageOf(roster)));
+    // Only a restore has sinks to prepare. A change of a running cluster keeps its slots.
+    if (const auto sources = sourceUrisOf(words); prepareSinks && sources.ok())
+        requestCopiesForRestore(job, *sources);
     ClusterSeeder seeder(roster, std::move(logs));
     if (job.partitions == roster.partitions) {
         FS_TRY_STATUS(runInParallel(roster.partitions, [&](std::size_t i) {

@@ -7,6 +7,7 @@
 #include "engine/job/directory/sink_binding.h"
 #include "engine/job/migration/migration.h"
 #include "engine/server/backup/backup_folder.h"
+#include "engine/server/backup/restored_slots.h"
 #include "engine/server/machine/take_over.h"
 #include "engine/storage/box/box_segments.h"
 #include "engine/storage/checkpoint/row_files.h"
@@ -162,6 +163,7 @@ Status copySavedRun(const SavedJob& job, const std::string& data)
     allowAllOpenFiles();
     Disk& disk = *job.disks.front();
     if (job.lock) return copyRun(disk, saved, data);
+    requestCopiesForRestore(job);
     OpenFiles files(disk, saved);
     OpenFiles last(disk, saved);  // without the schema, `run` refuses an unfinished copy
     FS_TRY(const std::vector<std::string> names, disk.list(saved.path()));

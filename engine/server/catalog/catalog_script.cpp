@@ -1,53 +1,28 @@
 #include "engine/server/catalog/catalog_script.h"
 
-#include "engine/query/pipeline/packed_row.h"
-#include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/connectors/broker/whole_writes.h"
 #include "engine/server/catalog/definitions.h"
-#include "engine/server/pgwire/copy_format.h"
-#include "engine/server/tables/row_codec.h"
+#include "engine/server/catalog/row_script.h"
+#include "engine/server/catalog/write_keys.h"
 
 #include <map>
 
 namespace foreshard::catalog {
 namespace {
 
-constexpr char kScriptHead[] = "\\set ON_ERROR_STOP on\n";
-// One COPY is one write, which the server holds in memory.
-constexpr std::size_t kScriptCopyBytes = 1U << 20U;
+// The condition lets psql notice that the script has been cut off.
+constexpr char kScriptHead[] = R"(\set ON_ERROR_STOP on
+\set AUTOCOMMIT on
+\if true
+SET client_encoding = 'UTF8';
+SET TimeZone = 'UTC';
+SET search_path = public;
+SET statement_timeout = 0;
+SET idempotency_key = '';
+SET restores_backup = on;
+)";
+constexpr char kScriptEnd[] = "SET restores_backup = off;\n\\endif\n";
 constexpr int kEmptyReadsMax = 10;
-
-class CopyBlocks {
-public:
-    CopyBlocks(std::string table, sql::Fields columns, const ScriptOutput& write)
-        : table_(std::move(table)), columns_(std::move(columns)), write_(write)
-    {
-    }
-
-    Status add(BytesView row)
-    {
-        sql::RowBatch cells(columns_);
-        sql::unpackRow(row, cells.columns);
-        for (const sql::Column& value : cells.columns) {
-            Bytes text;
-            if (!value.isNullAt(0)) sql::appendValueText(text, sql::Operand::of(value), 0);
-            pg::appendCopyField(lines_, value.isNullAt(0) ? nullptr : &text, false);
-        }
-        lines_.back() = '\n';
-        return lines_.size() < kScriptCopyBytes ? Status{} : flush();
-    }
-
-    Status flush()
-    {
-        if (lines_.empty()) return {};
-        return write_("COPY " + table_ + " FROM stdin;\n" + std::exchange(lines_, {}) + "\\.\n");
-    }
-
-private:
-    std::string table_;
-    sql::Fields columns_;
-    const ScriptOutput& write_;
-    Bytes lines_;
-};
 
 // Visits the messages of the writes that are whole at present.
 Status visitStoredMessages(TableStream& stream, const ScriptOutput& visit)
@@ -70,36 +45,99 @@ Status visitStoredMessages(TableStream& stream, const ScriptOutput& visit)
     return visited;
 }
 
-Status copyStoredRows(TableStream& stream, const RowCodec& codec, CopyBlocks& out)
+// In the order of their last changes.
+Status writeCurrentRows(TableStream& stream, const RowCodec& codec, RowScript& out)
 {
-    std::map<Bytes, Bytes> byKey;
+    std::map<Bytes, std::uint64_t> places;  // by key
+    std::map<std::uint64_t, Bytes> rows;
+    std::uint64_t count = 0;
     FS_TRY_STATUS(visitStoredMessages(stream, [&](BytesView message) -> Status {
-        FS_TRY(const RowEdit edit, codec.editOf(message));
-        if (!codec.hasKey()) return out.add(edit.after);
-        if (edit.after.empty())
-            byKey.erase(codec.keyOf(edit.before));
-        else
-            byKey[codec.keyOf(edit.after)] = edit.after;
+        FS_TRY(RowEdit edit, codec.editOf(message));
+        const Bytes key = codec.keyOf(edit.after.empty() ? edit.before : edit.after);
+        if (const auto old = places.extract(key)) rows.erase(old.mapped());
+        if (!edit.after.empty()) rows[places[key] = ++count] = std::move(edit.after);
         return {};
     }));
-    for (const auto& [key, row] : byKey)
-        FS_TRY_STATUS(out.add(row));
-    return out.flush();
+    for (auto& [place, row] : rows)
+        FS_TRY_STATUS(out.add({{}, std::move(row)}));
+    return out.finish();
+}
+
+// The versions of a row matter to a table with event time. An idempotency key needs its write.
+Status writeRows(const JobCatalog& catalog, const CatalogObject& table, TableStream& stream,
+                 const std::string& replica, const ScriptOutput& write)
+{
+    const RowCodec codec(shapeOf(table));
+    RowScript out(qualifiedName(catalog, table), codec, write);
+    FS_TRY(const TableColumns columns, TableColumns::read(tokensOf(table.definition)));
+    FS_TRY(const auto keys, readWriteKeys(replica, table.stream, stream));
+    if (codec.hasKey() && columns.eventTime.empty() && keys.empty())
+        return writeCurrentRows(stream, codec, out);
+    FS_TRY_STATUS(visitStoredMessages(stream, [&](BytesView message) -> Status {
+        FS_TRY(const RowEdit edit, codec.editOf(message));
+        const auto key = keys.find(WriteMark::of(message).write);
+        return out.add(edit, key == keys.end() ? "" : key->second.text());
+    }));
+    return out.finish();
+}
+
+// Each secret gets a variable of its own. Those in capitals belong to psql.
+std::map<ObjectId, std::string> variablesOfSecrets(const JobCatalog& catalog)
+{
+    std::map<ObjectId, std::string> variables;
+    std::set<std::string> taken;
+    for (const bool keepsName : {true, false}) {
+        for (const CatalogObject& object : catalog.objects) {
+            if (object.kind != ObjectKind::kSecret) continue;
+            std::string stem = object.name == upperCase(object.name) ? "secret_" : "";
+            for (const char c : object.name)
+                stem += std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
+            if ((stem == object.name) != keepsName) continue;
+            std::string& variable = variables[object.id] = stem;
+            for (int i = 2; !taken.insert(variable).second; ++i)
+                variable = stem + '_' + std::to_string(i);
+        }
+    }
+    return variables;
 }
 
 // One transaction, so that the script can be repeated after a variable was missing.
 std::string secretsScript(const JobCatalog& catalog)
 {
+    const std::map<ObjectId, std::string> variables = variablesOfSecrets(catalog);
     std::string text;
-    for (const CatalogObject& object : catalog.objects) {
-        if (object.kind != ObjectKind::kSecret) continue;
-        std::string variable = object.name;
-        std::ranges::replace_if(
-            variable, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
-        text += "CREATE SECRET " + qualifiedName(catalog, object) + " AS :'" + variable + "';\n";
-    }
+    for (const CatalogObject& object : catalog.objects)
+        if (variables.contains(object.id))
+            text += "CREATE SECRET " + qualifiedName(catalog, object) + " AS :'"
+                    + variables.at(object.id) + "';\n";
     if (text.empty()) return text;
     return "-- Give each secret with psql -v NAME=VALUE.\nBEGIN;\n" + text + "COMMIT;\n";
+}
+
+// psql would take :n, as in a[1:n], for a variable.
+std::string withoutVariables(const std::string& statement)
+{
+    Tokens words = tokensOf(statement);
+    for (std::size_t i = 1; i < words.size(); ++i)
+        if (words[i - 1].is(":") && !words[i].is(":") && !pg::tokenAt(words, i - 2).is(":"))
+            words[i].afterSpace = words[i].afterSpace || words[i].kind != Token::Kind::kSymbol;
+    return textOf(words);
+}
+
+// The consent to delete a sink's rows was given for another job.
+std::string creationScript(const JobCatalog& catalog, CatalogObject object)
+{
+    const bool isSink = object.kind == ObjectKind::kSink;
+    if (Result<WrittenOptions> options = readOptions(tokensOf(object.options));
+        isSink && options.ok()) {
+        std::erase_if(*options, [](const WrittenOption& one) { return one.name == "rewrite"; });
+        object.options = optionsText(*options);
+    }
+    std::string text = withoutVariables(createStatementOf(catalog, object)) + ";\n";
+    if (isSink) text.insert(sizeof "CREATE", "OR REPLACE ");
+    if (!object.job.settings.contains("postgres-cdc")) return text;
+    return "SET replaces_job = '" + std::to_string(object.job.generation) + "';\n" + text
+           + "SET replaces_job = '';\n";
 }
 
 }  // namespace
@@ -111,27 +149,23 @@ Status writeCatalogScript(const JobCatalog& catalog, const std::string& replica,
     std::shared_ptr<TableStreams> streams;
     for (const CatalogObject& object : catalog.objects) {
         if (object.kind == ObjectKind::kSecret || object.kind == ObjectKind::kSink) continue;
-        FS_TRY_STATUS(write(createStatementOf(catalog, object) + ";\n"));
+        FS_TRY_STATUS(write(creationScript(catalog, object)));
         if (object.stream == 0) continue;
         if (!streams) {
             FS_TRY(streams, TableStreams::open(replica));
         }
-        const RowCodec codec(shapeOf(object));
-        CopyBlocks rows(qualifiedName(catalog, object), codec.table().columns, write);
-        FS_TRY_STATUS(copyStoredRows(*streams->streamOf(object.stream), codec, rows)
+        FS_TRY_STATUS(writeRows(catalog, object, *streams->streamOf(object.stream), replica, write)
                           .during(catalog.titleOf(object)));
     }
-    return {};
+    return write(kScriptEnd);
 }
 
 std::string sinksScript(const JobCatalog& catalog)
 {
     std::string text;
     for (const CatalogObject& object : catalog.objects)
-        if (object.kind == ObjectKind::kSink)
-            text +=
-                createStatementOf(catalog, object).insert(sizeof "CREATE", "OR REPLACE ") + ";\n";
-    return text.empty() ? text : kScriptHead + text;
+        if (object.kind == ObjectKind::kSink) text += creationScript(catalog, object);
+    return text.empty() ? text : kScriptHead + text + kScriptEnd;
 }
 
 }  // namespace foreshard::catalog

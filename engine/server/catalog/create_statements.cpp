@@ -8,6 +8,7 @@
 #include "engine/query/pipeline/table/table_options.h"
 #include "engine/server/catalog/job_replacement.h"
 #include "engine/server/catalog/row_builder.h"
+#include "engine/server/catalog/sink_destination.h"
 #include "engine/server/catalog/statements.h"
 #include "engine/server/catalog/time_constants.h"
 #include "engine/server/pgwire/resolve_names.h"
@@ -122,7 +123,8 @@ public:
 private:
     Status add() const
     {
-        return scope_.edit([object = object_, replaced = replaced_](JobCatalog& catalog) {
+        return scope_.edit([object = object_, replaced = replaced_](JobCatalog& catalog) -> Status {
+            FS_TRY_STATUS(checkOwnDestination(catalog, object, replaced));
             return replaced == 0 ? catalog.add(object) : catalog.replace(replaced, object);
         });
     }
@@ -246,8 +248,7 @@ private:
         if (options_.empty()) {
             FS_TRY_STATUS(definePushedTable(columns));
             const auto isValid = [this](const Tokens& list) { return checkDefaults(list).ok(); };
-            object_.definition =
-                textOf(withBoundTimes(columns, scope_.context.settings.zone(), isValid));
+            object_.definition = textOf(bound(columns, isValid));
             return {};
         }
         object_.options = optionsText(options_);
@@ -261,6 +262,12 @@ private:
             return setShape(source);
         if (columns.size() == 1) return {};
         return setShape(declaredShape(object_.definition, kJobDialect));
+    }
+
+    Tokens bound(const Tokens& definition, const std::function<bool(const Tokens&)>& isValid) const
+    {
+        if (restoresBackup(scope_)) return definition;
+        return withBoundTimes(definition, scope_.context.settings.zone(), isValid);
     }
 
     Status checkDefaults(const Tokens& list) const
@@ -365,7 +372,7 @@ private:
             if (described.ok()) return scope_.select(other, false).ok();
             return setQuery(other).ok() && shapeInJob().ok();
         };
-        FS_TRY_STATUS(setQuery(withBoundTimes(query, scope_.context.settings.zone(), isValid)));
+        FS_TRY_STATUS(setQuery(bound(query, isValid)));
         // Only a job can read a table with a connector.
         if (!described.ok()) {
             const Result<sql::Output> inJob = shapeInJob();

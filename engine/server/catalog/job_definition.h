@@ -29,6 +29,9 @@ struct JobDefinition {
     std::uint32_t partitions = 1;
     std::map<std::string, std::uint64_t> streams = {};  // by the tables' names in `sql`
 
+    // The generation of the job in a backup, whose replication slots are no longer needed.
+    std::uint64_t restoredGeneration = 0;
+
     // Of a sink. The numbers are CatalogJob::sinkStream.
     bool rewrites = false;
     std::uint64_t replacedStream = 0;

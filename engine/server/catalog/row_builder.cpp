@@ -30,6 +30,13 @@ Tokens castTo(const ColumnDefinition& column, const Tokens& expression)
     return cast.take();
 }
 
+bool restoresBackup(const StatementScope& scope)
+{
+    const pg::Settings::Values& settings = scope.context.settings.values();
+    const auto found = settings.find("restores_backup");
+    return found != settings.end() && (found->second == "on" || found->second == "true");
+}
+
 Result<RowBuilder> RowBuilder::of(const CatalogObject& table,
                                   const std::vector<std::string>& columns, const Token& at,
                                   const StatementScope& scope)
@@ -46,7 +53,8 @@ Result<RowBuilder> RowBuilder::of(const CatalogObject& table,
         builder.columns_[column].isRequired = true;
     // Jobs reject a row without its event time, unless it is a change of a key.
     for (ColumnDefinition& column : builder.columns_)
-        if (!builder.codec_.hasKey() && sameName(column.name.text, list.eventTime))
+        if (!builder.codec_.hasKey() && sameName(column.name.text, list.eventTime)
+            && !restoresBackup(scope))
             column.isRequired = true;
     for (ColumnDefinition& column : builder.columns_)
         for (Tokens* const stored : {&column.type, &column.initial})
@@ -85,6 +93,16 @@ Status RowBuilder::checkCount(std::size_t values, const Token& at) const
                    "give one for each");
 }
 
+Result<Bytes> RowBuilder::cellOfText(std::size_t column, BytesView text) const
+{
+    Result<Bytes> cell = codec_.cellOfText(column, text, scope_->context.settings.zone());
+    if (cell.ok() || !restoresBackup(*scope_)
+        || codec_.table().columns[column].type.kind != sql::TypeKind::kJson)
+        return cell;
+    const std::optional<Bytes> stored = codec_.cellOfStoredText(column, text);
+    return stored ? *stored : cell;
+}
+
 // Nothing: the planner decides what the value is.
 std::optional<Result<Bytes>> RowBuilder::cellOfLiteral(std::size_t column,
                                                        const Tokens& value) const
@@ -106,8 +124,7 @@ std::optional<Result<Bytes>> RowBuilder::cellOfLiteral(std::size_t column,
         || (type.isNumber() && (isParameter || literal.kind == Token::Kind::kNumber))
         || (type.kind == sql::TypeKind::kBoolean && pg::isAnyOf(literal, {"true", "false"}));
     if (!isPlain) return std::nullopt;
-    Result<Bytes> cell = codec_.cellOfText(column, (isNegative ? "-" : "") + literal.text,
-                                           scope_->context.settings.zone());
+    Result<Bytes> cell = cellOfText(column, (isNegative ? "-" : "") + literal.text);
     if (cell.ok()) return cell;
     if (isString && (!isParameter || type.isTemporal()))
         return sql::planner::located(literal.at, cell.error());
@@ -140,7 +157,7 @@ Status RowBuilder::addInput(const std::vector<pg::InputValue>& values)
         const std::size_t column = given_[i];
         if (kind == Kind::kDefault) continue;
         FS_TRY(cells[column], kind == Kind::kNull   ? codec_.nullCell(column)
-                              : kind == Kind::kText ? codec_.cellOfText(column, text, zone)
+                              : kind == Kind::kText ? cellOfText(column, text)
                                                     : codec_.cellOfJson(column, text, zone));
     }
     return endRow();

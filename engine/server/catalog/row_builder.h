@@ -8,6 +8,9 @@ namespace foreshard::catalog {
 // The expression in the column's type. A text keeps its length, so that a long one is refused.
 Tokens castTo(const ColumnDefinition& column, const Tokens& expression);
 
+// The script of a backup keeps rows and constants as they are, also those that are refused today.
+bool restoresBackup(const StatementScope& scope);
+
 class RowBuilder {
 public:
     // `columns` are those for which values are given; empty: all. `scope` outlives the builder.
@@ -42,6 +45,7 @@ private:
 
     Status checkCount(std::size_t values, const Token& at) const;
     std::optional<Result<Bytes>> cellOfLiteral(std::size_t column, const Tokens& value) const;
+    Result<Bytes> cellOfText(std::size_t column, BytesView text) const;
     Status endRow();
     Status evaluate();
 

@@ -133,9 +133,12 @@ Status StatementScope::planJob(const JobCatalog& within, CatalogObject& object) 
     CatalogJob job{random.next() | 1U, random.next() | 1U};
     const auto streams = cluster.streams();
     FS_TRY(
-        const JobDefinition definition,
+        JobDefinition definition,
         JobDefinition::of(within, object, streams.ok() ? streams->get() : nullptr, job.generation));
     FS_TRY(const SqlJob compiled, definition.compile());
+    if (const auto& settings = context.settings.values(); settings.contains("replaces_job"))
+        definition.restoredGeneration =
+            std::strtoull(settings.at("replaces_job").c_str(), nullptr, 10);
     job.partitions = definition.partitions;
     for (const sql::SourceTable& table : compiled.plan.sources) {
         const auto found = definition.streams.find(table.name);

@@ -76,7 +76,17 @@ Status checkSources(const RunWords& words, const StreamSchema& schema, const Cat
     return {};
 }
 
-Status dropReplicationSlots(const RunWords& words)
+// The number in a slot's name is the job's generation XOR a hash of the database's address.
+std::string slotOfOtherJob(const std::string& slot, std::uint64_t generationsXor)
+{
+    if (generationsXor == 0) return slot;
+    const std::size_t number = slot.find('_') + 1;
+    return slot.substr(0, number)
+           + std::to_string(std::strtoull(slot.c_str() + number, nullptr, 10) ^ generationsXor);
+}
+
+// Those of the job, or of another generation with the same databases.
+Status dropReplicationSlots(const RunWords& words, std::uint64_t generationsXor = 0)
 {
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(words));
     for (const std::string& uri : uris) {
@@ -84,9 +94,10 @@ Status dropReplicationSlots(const RunWords& words)
         FS_TRY(const cdc::TableAddress table, cdc::TableAddress::parse(uri));
         cdc::Session session;
         FS_TRY_STATUS(session.open(table.server));
-        const Status dropped = cdc::dropSlot(session, table.options.slot);
+        const std::string slot = slotOfOtherJob(table.options.slot, generationsXor);
+        const Status dropped = cdc::dropSlot(session, slot);
         if (!dropped.ok() && dropped.error().code != Errc::kNotFound)
-            return dropped.error().during("drop replication slot " + table.options.slot);
+            return dropped.error().during("drop replication slot " + slot);
     }
     return {};
 }
@@ -121,6 +132,11 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
     job.settings = machine.writeSettings(lines + rewrite.settingLines, description.storedPlan);
     if (countShuffles(schema, job.partitions) > 0)
         job.stages = static_cast<std::uint32_t>(description.stages.size() + 1);
+    if (definition.restoredGeneration == 0) return answers.warnings;
+    // A slot that is in use stays.
+    const Status dropped =
+        dropReplicationSlots(words, job.generation ^ definition.restoredGeneration);
+    if (!dropped.ok()) answers.warnings.push_back(dropped.error().message);
     return answers.warnings;
 }
 

@@ -107,12 +107,9 @@ Result<Bytes> RowCodec::cellOfValue(std::size_t column, const sql::Column& value
     return cellOfText(column, text, {});
 }
 
-// Unlike cellOfText(), this also takes what earlier releases have accepted.
-std::optional<Bytes> RowCodec::storedCell(std::size_t column, BytesView value) const
+std::optional<Bytes> RowCodec::cellOfStoredText(std::size_t column, BytesView text) const
 {
-    if (value == "null") return nullCell(column);
     sql::ValueContext context;
-    const BytesView text = isWrittenAsJson(column) ? value : sql::json::textOf(value, context);
     sql::Column cell{table_.columns[column].type};
     if (!sql::appendParsedValue(cell, text.empty() ? kZeroLengthText : text, context))
         return std::nullopt;
@@ -210,7 +207,12 @@ Result<RowEdit> RowCodec::editOf(BytesView message) const
     Bytes row;
     for (std::size_t i = 0; i < table_.columns.size(); ++i) {
         if (!members.next()) return foreign;
-        const std::optional<Bytes> cell = storedCell(i, members.value());
+        sql::ValueContext context;
+        const BytesView value = members.value();
+        const std::optional<Bytes> cell =
+            value == "null" ? nullCell(i)
+                            : cellOfStoredText(
+                                i, isWrittenAsJson(i) ? value : sql::json::textOf(value, context));
         if (!cell) return foreign;
         row += *cell;
     }

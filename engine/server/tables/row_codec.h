@@ -32,6 +32,8 @@ public:
     Result<Bytes> cellOfText(std::size_t column, BytesView text, const TimeZone& zone) const;
     Result<Bytes> cellOfJson(std::size_t column, BytesView value, const TimeZone& zone) const;
     Result<Bytes> cellOfValue(std::size_t column, const sql::Column& value) const;
+    // Also takes what earlier releases have accepted, such as an array with an invalid element.
+    std::optional<Bytes> cellOfStoredText(std::size_t column, BytesView text) const;
     Bytes nullCell(std::size_t column) const;
 
     std::vector<BytesView> cellsOf(BytesView row) const;
@@ -50,7 +52,6 @@ public:
 private:
     bool isWrittenAsJson(std::size_t column) const;
     Error misfit(std::size_t column, BytesView text, sql::SqlState state) const;
-    std::optional<Bytes> storedCell(std::size_t column, BytesView value) const;
     void appendObject(Bytes& message, BytesView row) const;
 
     sql::Output table_;
