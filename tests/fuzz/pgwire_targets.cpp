@@ -1,5 +1,6 @@
 // What a client of --pg-listen sends, before and after its login.
 #include "engine/connectors/broker/whole_writes.h"
+#include "engine/query/pipeline/scalar/foreign_types.h"
 #include "engine/server/pgwire/catalog/system_tables.h"
 #include "engine/server/pgwire/login.h"
 #include "engine/server/pgwire/row_input.h"
@@ -167,9 +168,14 @@ void runPushedRows(BytesView input)
     rows.format.isBinary = form % 4 == 2;
     rows.format.hasHeader = rows.isHeaderBinding = rows.format.isCsv && (form & 4U) != 0;
     rows.isJson = form % 4 == 3;
+    if ((form & 16U) != 0) rows.format.escape = '\\';
     sql::Output table = sampleView();
     table.columns.push_back({"j", {sql::TypeKind::kJson, 0, sql::TypeForm::kJsonb}});
-    if ((form & 8U) != 0) table.primaryKey.clear();
+    if ((form & 32U) != 0)
+        table.columns = {{"at", sql::arrayOf(sql::preciseType(sql::TypeKind::kTimestamp))},
+                         {"clock", sql::preciseType(sql::TypeKind::kTime)},
+                         {"span", sql::postgresIntervalType()}};
+    if ((form & 40U) != 0) table.primaryKey.clear();
     const RowCodec codec(table);
     const auto take = [&codec](const std::vector<pg::InputValue>& values) -> Status {
         using Kind = pg::InputValue::Kind;
@@ -193,6 +199,8 @@ void runPushedRows(BytesView input)
 std::vector<Bytes> pushedRowSeeds()
 {
     return {
+        "\x20{\"Jul 4, 2026 1:30:00.5 PM +01\",2026/07/01,NULL}\t10:00 EST\t1 day -30 hours\r",
+
         "01\ta\\tb\\x41\\101\t1.5\t2026-01-01 10:00\t\\N\n\\.\n",
         "5s,k,j\r\n\"a\"\"\n\",1,\"{\"\"a\"\": 1}\"\r\n",
         '2' + Bytes(pg::kBinaryCopySignature) + "\0\5\0\0\0\x08\0\0\0\0\0\0\0\7"s

@@ -118,12 +118,13 @@ class Arrays(ProgramTest):
         deep = types(table.format("ROW<a " * 50 + "INT" + ">" * 50, "INT" + "[]" * 50))
         self.assertEqual([("JSON" in name, "BIGINT" in name) for name in deep], [(True, False)] * 2)
 
-    def test_an_invalid_element_is_counted_where_it_is_used(self):
-        self.append("t.jsonl", '{"id": 0, "ids": [1.0, "x"], "line": "2,y"}')
-        self.assertEqual(self.views(TABLE, ["SELECT ids FROM t WHERE id = 0"]), [[[[1, "x"]]]])
-        for expression, value in (("ids[2]", None), ("split(line, ',')::int[]", [2, None])):
-            self.assertEqual(self.views(TABLE, [f"SELECT {expression} FROM t WHERE id = 0"], True),
-                             [[[value]]])
+    def test_an_invalid_element_rejects_its_row_or_fails_its_cast(self):
+        self.append("t.jsonl", '{"id": 0, "ids": [1.0, "x"]}', '{"id": -1, "ids": [1.0]}',
+                    '{"id": -2, "ids": 7, "line": "2,y"}')
+        head = "SET on_error = 'skip';" + TABLE
+        self.assertEqual(self.views(head, ["SELECT ids FROM t WHERE id <= 0"]), [[[[1]]]])
+        self.assertEqual(self.views(head, ["SELECT split(line, ',')::int[] FROM t WHERE id = -2"],
+                                    True), [[[[2, None]]]])
 
     def test_long_arrays_keep_their_rows(self):
         self.append("t.jsonl", *(json.dumps({"id": n, "ids": list(range(3000))})

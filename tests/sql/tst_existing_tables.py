@@ -64,6 +64,30 @@ class AnyDatabase:
         self.assert_rows("2|x, y", "1|x, y", of="* FROM board")
         self.execute("DROP INDEX mine")
 
+    def test_a_rewrite_deletes_what_the_user_added_only_with_force(self):
+        for added, named in (("INSERT INTO o (k, n) VALUES ('mine', 7)", "1 row that the job has"),
+                             ("UPDATE o SET note = 'seen' WHERE k = 'b'", '"note" in 1 row')):
+            self.run_job(SUMS, "--reprocess")
+            self.append("in.csv", "b,1")
+            self.run_job(SUMS)
+            if "INSERT" in added:
+                self.execute("ALTER TABLE o ADD note text DEFAULT 'new'")
+            self.execute(added)
+            before = self.rows("SELECT * FROM o")
+            self.assertIn(named, self.run_job(LARGE_SUMS, "--reprocess", code=2))
+            self.assertIn(named, self.rewrite(code=2))
+            self.assert_rows(*before)
+            self.rewrite("--force")
+            self.run_job(LARGE_SUMS, "--reprocess")
+            self.assert_rows("a|2|new")
+
+    def test_long_decimals_keep_their_digits(self):
+        numbers = ["1234567890123456.78", "0.123456789012345678", "1.5" + "0" * 24 + "1"]
+        self.run_job(f"""SELECT {numbers[0]}::numeric(18, 2) AS a,
+            {numbers[1]}::numeric(38, 18) AS b, {numbers[2]}::numeric AS c FROM t WHERE v = 2""")
+        self.assert_rows("|".join(numbers),
+                         of="CAST(a AS text), CAST(b AS text), CAST(c AS text) FROM o")
+
     def test_a_created_table_of_a_flag_job_gets_another_primary_key(self):
         self.finish(*FLAGS, "--agg", "count", "--sink", self.sink)
         self.execute("ALTER TABLE o ADD note text DEFAULT 'x'")

@@ -114,6 +114,21 @@ private Q_SLOTS:
         QCOMPARE(site.outcome({Reprocessing::kAlsoIfEditFails}), "try again");
     }
 
+    void unchangedOutput_isRecomputedOnlyWithItsOwnConsent()
+    {
+        Site site(kSum + kMost, kFiltered + kMost);
+        const auto plan = [&site] {
+            return planChange({Reprocessing::kAlsoIfEditFails}, site.facts).value();
+        };
+        QVERIFY(!plan().report().isPartial);
+
+        site.findings = {{JobMethod::kEdit, Finding::kImpossible}};
+        QVERIFY(plan().report().isPartial && plan().recomputed == std::vector<std::string>{"b"});
+        site.findings = {};
+        site.facts.isFailing = true;
+        QVERIFY(plan().report().isPartial && plan().text().contains("b is unchanged"));
+    }
+
     void storedInput_replacesDeletedInput_butNotAReplacedSource()
     {
         Site site(kSum, kFiltered);
