@@ -215,23 +215,25 @@ class Values(CatalogTest):
         self.start_cluster()
 
     def test_a_restore_gives_the_same_rows_whatever_the_clients_settings(self):
-        for statement in """CREATE SECRET "pw-a" AS 'one'; CREATE SECRET pw_a AS 'two';
+        script = """CREATE SECRET "pw-a" AS 'one'; CREATE SECRET pw_a AS 'two';
             CREATE TABLE rates (c text PRIMARY KEY, rate int, at timestamptz, i interval,
                 WATERMARK FOR at AS at);
             CREATE TABLE paid (pw_a int, c text, at timestamptz, WATERMARK FOR at AS at);
-            CREATE VIEW late AS SELECT (ARRAY[7, 8])[1:pw_a] FROM paid WHERE at > '2026-03-01 11:00';
+            CREATE VIEW late AS SELECT (ARRAY[7, 8])[1:pw_a] FROM paid
+                WHERE at > '2026-03-01 11:00';
             CREATE MATERIALIZED VIEW worth AS SELECT pw_a, rate, p.at::date FROM paid p
                 LEFT JOIN rates FOR SYSTEM_TIME AS OF p.at r ON r.c = p.c;
             CREATE SINK copied FROM paid WITH (path = 'copied.jsonl', rewrite = true);
-            INSERT INTO rates VALUES ('€', 1, '2026-02-01', '30 hours'), ('x', 5, '2026-02-01', '0');
+            INSERT INTO rates VALUES ('€', 1, '2026-02-01', '30 hours'),
+                ('x', 5, '2026-02-01', '0');
             UPDATE rates SET rate = 2, at = '2026-03-01 11:00' WHERE c = '€';
             DELETE FROM rates WHERE c = 'x';
             UPDATE rates SET rate = 3, at = '2026-03-09';
             INSERT INTO paid VALUES (1, '€', '2026-03-01 00:30'), (2, '€', '2026-03-01 12:00');
             INSERT INTO paid VALUES (3, '€', '2026-03-10');
             SET TIME ZONE 'UTC';
-            CREATE MATERIALIZED VIEW days AS SELECT at::date, count(*) FROM paid GROUP BY 1
-            """.split(";"):
+            CREATE MATERIALIZED VIEW days AS SELECT at::date, count(*) FROM paid GROUP BY 1"""
+        for statement in script.split(";"):
             self.rows(statement)
         self.assertIn('sink "copied" writes there', self.assert_fails(
             "42000", "CREATE SINK again FROM rates WITH (path = './copied.jsonl')"))
