@@ -2,6 +2,7 @@
 
 #include "engine/common/base/letter_case.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/scalar/value_input.h"
 
 namespace foreshard::catalog {
 namespace {
@@ -20,12 +21,20 @@ bool differsForEachRow(const Tokens& expression)
 
 Tokens castTo(const ColumnDefinition& column, const Tokens& expression)
 {
-    const bool isText =
-        pg::isAnyOf(column.type[0], {"varchar", "char", "character", "bpchar"})
-        && std::ranges::none_of(column.type, [](const Token& one) { return one.is("["); });
+    Tokens type = column.type;
+    if (pg::isAnyOf(type[0], {"varchar", "char", "character", "bpchar"}))
+        type =
+            tokensOf(pg::findWord(type, 0, {"[", "array"}) + 1 < type.size() ? "text[]" : "text");
     QueryWriter cast(expression[0].at);
-    cast << "CAST((" << expression << ") AS" << (isText ? tokensOf("text") : column.type) << ")";
+    cast << "CAST((" << expression << ") AS" << type << ")";
     return cast.take();
+}
+
+bool restoresBackup(const StatementScope& scope)
+{
+    const pg::Settings::Values& settings = scope.context.settings.values();
+    const auto found = settings.find("restores_backup");
+    return found != settings.end() && (found->second == "on" || found->second == "true");
 }
 
 Result<RowBuilder> RowBuilder::of(const CatalogObject& table,
@@ -42,6 +51,11 @@ Result<RowBuilder> RowBuilder::of(const CatalogObject& table,
     builder.defaults_.resize(builder.columns_.size());
     for (const std::size_t column : builder.codec_.table().primaryKey)
         builder.columns_[column].isRequired = true;
+    // Jobs reject a row without its event time, unless it is a change of a key.
+    for (ColumnDefinition& column : builder.columns_)
+        if (!builder.codec_.hasKey() && sameName(column.name.text, list.eventTime)
+            && !restoresBackup(scope))
+            column.isRequired = true;
     for (ColumnDefinition& column : builder.columns_)
         for (Tokens* const stored : {&column.type, &column.initial})
             for (Token& token : *stored)
@@ -79,6 +93,16 @@ Status RowBuilder::checkCount(std::size_t values, const Token& at) const
                    "give one for each");
 }
 
+Result<Bytes> RowBuilder::cellOfText(std::size_t column, BytesView text) const
+{
+    Result<Bytes> cell = codec_.cellOfText(column, text, scope_->context.settings.zone());
+    if (cell.ok() || !restoresBackup(*scope_)
+        || codec_.table().columns[column].type.kind != sql::TypeKind::kJson)
+        return cell;
+    const std::optional<Bytes> stored = codec_.cellOfStoredText(column, text);
+    return stored ? *stored : cell;
+}
+
 // Nothing: the planner decides what the value is.
 std::optional<Result<Bytes>> RowBuilder::cellOfLiteral(std::size_t column,
                                                        const Tokens& value) const
@@ -91,18 +115,18 @@ std::optional<Result<Bytes>> RowBuilder::cellOfLiteral(std::size_t column,
     if (literal.is("null")) return codec_.nullCell(column);
     const bool isString = literal.kind == Token::Kind::kString;
     const bool isParameter = isString && literal.sql.starts_with('(');
-    if ((isString || literal.kind == Token::Kind::kNumber)
-        && codec_.isNumberForTime(column, literal.text))
-        return sql::planner::located(literal.at, codec_.cellOfText(column, literal.text, {}));
+    if (literal.kind == Token::Kind::kNumber && sql::isNumberForTime(literal.text, type))
+        return errorAt(literal, SqlState::kDatatypeMismatch,
+                       "column \"" + columns_[column].name.text + "\" cannot hold a number",
+                       "write the time as text, or use to_timestamp()");
     const bool isPlain =
-        (isString && literal.sql.starts_with('\''))
+        (isString && (literal.sql.starts_with('\'') || sql::isNumberForTime(literal.text, type)))
         || (type.isNumber() && (isParameter || literal.kind == Token::Kind::kNumber))
         || (type.kind == sql::TypeKind::kBoolean && pg::isAnyOf(literal, {"true", "false"}));
     if (!isPlain) return std::nullopt;
-    Result<Bytes> cell = codec_.cellOfText(column, (isNegative ? "-" : "") + literal.text,
-                                           scope_->context.settings.zone());
+    Result<Bytes> cell = cellOfText(column, (isNegative ? "-" : "") + literal.text);
     if (cell.ok()) return cell;
-    if (isString && !isParameter && !type.isTemporal())
+    if (isString && (!isParameter || type.isTemporal()))
         return sql::planner::located(literal.at, cell.error());
     return std::nullopt;
 }
@@ -133,7 +157,7 @@ Status RowBuilder::addInput(const std::vector<pg::InputValue>& values)
         const std::size_t column = given_[i];
         if (kind == Kind::kDefault) continue;
         FS_TRY(cells[column], kind == Kind::kNull   ? codec_.nullCell(column)
-                              : kind == Kind::kText ? codec_.cellOfText(column, text, zone)
+                              : kind == Kind::kText ? cellOfText(column, text)
                                                     : codec_.cellOfJson(column, text, zone));
     }
     return endRow();

@@ -5,6 +5,7 @@
 #include "engine/common/model/job/time_zone.h"
 #include "engine/query/adhoc/row_pages.h"
 #include "engine/query/pipeline/plan.h"
+#include "engine/query/pipeline/sql_state.h"
 
 namespace foreshard {
 
@@ -26,17 +27,17 @@ public:
     const sql::Output& table() const { return table_; }
     bool hasKey() const { return !table_.primaryKey.empty(); }
 
-    // Such a value is refused, because its unit is unknown.
-    bool isNumberForTime(std::size_t column, BytesView text) const;
     // These give one packed cell. kInvalid: the value does not fit the column's type. `zone`
     // applies to a time without an offset.
     Result<Bytes> cellOfText(std::size_t column, BytesView text, const TimeZone& zone) const;
     Result<Bytes> cellOfJson(std::size_t column, BytesView value, const TimeZone& zone) const;
     Result<Bytes> cellOfValue(std::size_t column, const sql::Column& value) const;
+    // Also takes what earlier releases have accepted, such as an array with an invalid element.
+    std::optional<Bytes> cellOfStoredText(std::size_t column, BytesView text) const;
     Bytes nullCell(std::size_t column) const;
 
     std::vector<BytesView> cellsOf(BytesView row) const;
-    // The whole row, if the table has no key.
+    // Is the same for keys that are equal in SQL. The whole row, if the table has no key.
     Bytes keyOf(BytesView row) const;
     // "(id)=(7)"
     std::string keyText(BytesView row) const;
@@ -50,7 +51,8 @@ public:
 
 private:
     bool isWrittenAsJson(std::size_t column) const;
-    Error misfit(std::size_t column, BytesView text, bool isParsed) const;
+    Error misfit(std::size_t column, BytesView text, sql::SqlState state) const;
+    void appendObject(Bytes& message, BytesView row) const;
 
     sql::Output table_;
 };
