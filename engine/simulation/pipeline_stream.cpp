@@ -349,7 +349,7 @@ DrawnPlans planDrawn(const std::string& text)
     const bool hasSizes = text.find(kStarMark) != std::string::npos;
     // Without event times, a small table's file is read before any fact.
     sql::CompileOptions options{.keepsEventTime = hasSizes && textHash(text) % 4 != 0,
-                                .inherited = {.dialect = sql::SqlDialect::kDefault}};
+                                .inherited = {.dialect = sql::SqlDialect::kFlink}};
     options.inherited.onError = sql::OnError::kSkip;
     DrawnPlans plans{sql::compileSql(text, options).value(), {}};
     options.measureTable = [](const sql::SourceTable& table) -> std::uint64_t {

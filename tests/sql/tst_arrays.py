@@ -4,7 +4,7 @@ import shutil
 import unittest
 
 from postgres import Postgres
-from program import ProgramTest
+from program import FLINK, ProgramTest
 
 SETTING = "SET dialect = 'postgresql';"
 COLUMNS = """id BIGINT, line TEXT, ids BIGINT[], prices DECIMAL(9, 2)[], tags TEXT[],
@@ -78,7 +78,7 @@ class Arrays(ProgramTest):
             selected = ", ".join(f"{name} AS c{n}" for n, name in enumerate(names))
             queries = [f"SELECT {selected} FROM t ORDER BY 1", *QUERIES.split(";")]
             queries += ["SELECT x FROM t, unnest(grid) x"] if setting else []
-            found = self.views(setting + zone + TABLE, queries)
+            found = self.views((setting or FLINK) + zone + TABLE, queries)
             wanted = [self.values(postgres.sql(f"{table} SELECT to_json(q) FROM ({query}) q"))
                       for query in queries]
             for name, ours, theirs in zip(names, zip(*found[0]), zip(*wanted[0]), strict=True):
@@ -88,8 +88,9 @@ class Arrays(ProgramTest):
                 with self.subTest(query, setting=setting):
                     self.assertCountEqual(ours, theirs)
 
-    def test_the_default_dialect_keeps_the_rules_of_json(self):
-        rows, = self.views(TABLE, ["""SELECT ids::text, ARRAY[id, 'a'], (ARRAY[id])[1] / 2, grid[1],
+    def test_flinks_dialect_keeps_the_rules_of_json(self):
+        rows, = self.views(FLINK + TABLE, ["""SELECT ids::text,
+            ARRAY[id, 'a'], (ARRAY[id])[1] / 2, grid[1],
             (split(line, ','))[1] + 1, (split(line, ','))[2] < 10, 9 = ANY(split(line, ',')),
             cardinality(grid), ids || 'x', (ARRAY[id])[1]::bigint / 2, 2 > ANY('[1]'::json),
             json_typeof((split(line, ','))[1])
@@ -98,7 +99,7 @@ class Arrays(ProgramTest):
                                  0, True, "string"]])
 
     def test_members_have_their_declared_types(self):
-        for setting, half in (("", 1.5), (SETTING, 1)):
+        for setting, half in ((FLINK, 1.5), ("", 1)):
             self.assertEqual(self.views(setting + SALES, [
                 "SELECT sum(item.price)::text, max(item['price']), min(item.json) FROM sales",
                 "SELECT p FROM (SELECT item.price AS p FROM sales) ORDER BY p LIMIT 1",
@@ -109,7 +110,8 @@ class Arrays(ProgramTest):
 
     def test_a_printed_type_can_be_declared(self):
         def types(table):
-            plan = self.call("explain", "--json", "--query", table + "SELECT * FROM sales").stdout
+            job = FLINK + table + "SELECT * FROM sales"
+            plan = self.call("explain", "--json", "--query", job).stdout
             return [column["type"] for column in json.loads(plan)["outputs"][0]["columns"]]
         item, lines = types(SALES)
         self.assertEqual(lines, 'ROW<"n" BIGINT, "at" TIMESTAMP>[]')

@@ -281,7 +281,7 @@ class PostgreSql(AnyDatabase, SinkTest):
         return self.server.sql(query).splitlines()
 
     def test_values_are_written_and_found_again_in_the_types_of_the_table(self):
-        time, uuid = "TIMESTAMP '2026-03-01 00:30:00'", "0a1b2c3d-0000-4000-8000-00000000abcd"
+        time, uuid = "TIMESTAMPTZ '2026-03-01 00:30'", "0a1b2c3d-0000-4000-8000-00000000abcd"
         columns = [("uuid", f"'{uuid.upper()}'", uuid), ("mood", "'paid'", "paid"),
                    ("jsonb", "CAST('[1]' AS JSON)", [1]), ("json", "'[2]'", [2]),
                    ("int[]", "CAST('[1,null]' AS JSON)", [1, None]), ("char(3)", "'ab'", "ab "),

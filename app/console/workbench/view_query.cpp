@@ -125,7 +125,7 @@ struct ViewAnswer {
 
 struct JobViews {
     std::vector<std::string> names = {};
-    sql::SqlDialect dialect = sql::SqlDialect::kDefault;
+    sql::SqlDialect dialect = sql::SqlDialect::kFlink;
 };
 
 Result<JobViews> askForViews(const ui::AskEngine& job)

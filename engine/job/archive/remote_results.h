@@ -30,7 +30,7 @@ private:
     sql::Output view_;
     OperatorPlan top_;
     std::vector<std::string> viewNames_;
-    sql::SqlDialect dialect_ = sql::SqlDialect::kDefault;
+    sql::SqlDialect dialect_ = sql::SqlDialect::kFlink;
 };
 
 }  // namespace foreshard

@@ -17,7 +17,7 @@ std::string internKeyOf(const TypeDetail& detail)
     const auto addType = [&](DataType type) {
         key += {static_cast<char>(type.kind),    static_cast<char>(type.scale),
                 static_cast<char>(type.form),    static_cast<char>(type.digits),
-                static_cast<char>(type.isLoose), static_cast<char>(type.differsInPostgres)};
+                static_cast<char>(type.isLoose), static_cast<char>(type.isTypedText)};
         addText(std::to_string(type.modifier));
         addText(std::to_string(std::bit_cast<std::uintptr_t>(type.detail)));
     };

@@ -58,9 +58,8 @@ struct DataType {
     // Of an element of a computed array: the value also converts implicitly, as JSON does. Like
     // `digits`, this is neither stored nor compared.
     bool isLoose = false;
-    // Likewise neither stored nor compared: PostgreSQL has a fraction for this BIGINT, a local time
-    // for this instant, days in this interval, or a fixed type for this text constant.
-    bool differsInPostgres = false;
+    // Of a text constant: a cast or a function has fixed its type. Neither stored nor compared.
+    bool isTypedText = false;
     // Only in the dialect postgresql: see scalar/type_modifier.h. Stored, but not compared.
     std::uint16_t modifier = 0;
     const TypeDetail* detail = nullptr;  // set by withDetail()

@@ -256,7 +256,7 @@ bool goesToSink(const Output& output);
 
 // Of SET dialect.
 enum class SqlDialect : std::uint8_t {
-    kDefault,
+    kFlink,
     kPostgres
 };
 
@@ -275,7 +275,7 @@ struct Plan {
     std::vector<Output> outputs;
     // Once the clocks are this far past the last row, every window has closed. 0: no stage has one.
     std::int64_t reachMs = 0;
-    SqlDialect dialect = SqlDialect::kDefault;
+    SqlDialect dialect = SqlDialect::kFlink;
     OnError onError = OnError::kSkip;
 
     bool failsOnErrors() const { return onError != OnError::kSkip; }

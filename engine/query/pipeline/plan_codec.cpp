@@ -362,7 +362,7 @@ void transfer(PlanStream& stream, Plan& value)
 {
     auto& [text, sources, stages, outputs, reach, dialect, onError] = value;
     transferAll(stream, text, sources, stages, outputs, reach);
-    transferSince9(stream, dialect != SqlDialect::kDefault, dialect);
+    transferSince9(stream, dialect != SqlDialect::kFlink, dialect);
     // Earlier plans skip.
     if (stream.version >= 12) transfer(stream, onError);
     stream.ok = stream.ok && onError <= OnError::kSkipRejected;

@@ -32,6 +32,7 @@ enum class SqlState : std::uint8_t {
     kCannotCoerce,
     kTooComplex,
     kCardinalityViolation,
+    kDataException,
     kDivisionByZero,
     kOutOfRange,
     kTextTooLong,
@@ -43,8 +44,7 @@ enum class SqlState : std::uint8_t {
     kNotNullViolation,
     kUniqueViolation,
     kSerializationFailure,
-    kUndefinedSavepoint,
-    kDataException
+    kUndefinedSavepoint
 };
 
 Error withState(SqlState state, Error error);

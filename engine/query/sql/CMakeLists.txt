@@ -10,7 +10,7 @@ fs_add_module(engine_sql
         planning/order_joins.cpp problem.cpp planning/push_filters.cpp functions/query_calls.cpp binding/relation.cpp functions/sql_function.cpp
         binding/subquery.cpp supported_syntax.cpp syntax.cpp binding/table_definition.cpp binding/terms.cpp planning/timeline.cpp
         binding/parameter_types.cpp tokens.cpp
-        binding/bind_call.cpp dialect_warnings.cpp functions/postgres_aggregates.cpp functions/postgres_calls.cpp
+        binding/bind_call.cpp functions/postgres_aggregates.cpp functions/postgres_calls.cpp
         functions/postgres_casts.cpp functions/postgres_times.cpp
         binding/bind_nested.cpp binding/nested_types.cpp functions/postgres_arrays.cpp
         functions/foreign_calls.cpp functions/foreign_comparisons.cpp planning/place_functions.cpp

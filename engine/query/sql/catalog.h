@@ -28,7 +28,7 @@ struct Catalog {
     ColumnSet arrivals = {};                      // the columns that hold proctime()
     std::vector<const Relation*> outerRows = {};  // of the enclosing queries; the nearest is last
     std::map<std::string, std::shared_ptr<const SqlFunction>> functions = {};
-    SqlDialect dialect = SqlDialect::kDefault;
+    SqlDialect dialect = SqlDialect::kFlink;
     ParameterTypes* parameters = nullptr;          // only while their types are inferred
     std::vector<Recursion>* recursions = nullptr;  // null in a job, which has none
     OnError onError = OnError::kFail;

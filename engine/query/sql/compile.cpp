@@ -71,7 +71,7 @@ bool needsFlinkDialect(const std::string& text, CompileOptions options, const Er
 {
     if (error.code == Errc::kUnavailable || options.inherited.dialect != SqlDialect::kPostgres)
         return false;
-    options.inherited.dialect = SqlDialect::kDefault;
+    options.inherited.dialect = SqlDialect::kFlink;
     options.noteOrderedEnum = {};
     return planStatements(text, options).ok();
 }

@@ -8,7 +8,7 @@ struct QueryScope {
     std::vector<Output> tables = {};
     std::vector<planner::Syntax> declarations = {};  // CREATE VIEW and CREATE FUNCTION
     std::string timeZone = {};
-    SqlDialect dialect = SqlDialect::kDefault;
+    SqlDialect dialect = SqlDialect::kFlink;
 };
 
 // A query of WITH RECURSIVE. Its plans, and later ones, read its tables as sources.

@@ -218,7 +218,7 @@ private:
     void respell(Syntax& name, std::size_t from, bool endsTarget = false) const
     {
         const Token& token = tokens_[findName(name.text, from, endsTarget)];
-        if (dialect_ == SqlDialect::kDefault && sameName(token.text, name.text))
+        if (dialect_ == SqlDialect::kFlink && sameName(token.text, name.text))
             name.text = token.text;
         name.at = token.at;
     }

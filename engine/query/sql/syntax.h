@@ -11,7 +11,7 @@ struct Syntax {
     std::string text = {};   // of a value. By default, names keep their spelling.
     TextPosition at = {};
     std::vector<Syntax> items = {};
-    SqlDialect dialect = SqlDialect::kDefault;  // decides what a type name or a number means
+    SqlDialect dialect = SqlDialect::kFlink;  // decides what a type name or a number means
 
     // An empty value if the field is absent.
     const Syntax& operator[](std::string_view name) const;
@@ -21,7 +21,7 @@ struct Syntax {
 };
 
 // The tree has only what supported_syntax.h allows.
-Result<Syntax> parseStatement(Tokens tokens, SqlDialect dialect = SqlDialect::kDefault);
+Result<Syntax> parseStatement(Tokens tokens, SqlDialect dialect = SqlDialect::kFlink);
 // In lower case; empty unless `node` is a call.
 std::string calledName(const Syntax& node);
 std::vector<std::string> sqlKeywords();

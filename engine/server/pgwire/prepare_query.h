@@ -31,7 +31,7 @@ struct QueryContext {
     const Catalog& catalog;
     const std::vector<sql::Output>& views;  // of the ViewStore
     const Settings& settings;
-    sql::SqlDialect dialect = sql::SqlDialect::kDefault;
+    sql::SqlDialect dialect = sql::SqlDialect::kFlink;
 };
 
 // With the server's own relations, and the connection's database and search path.

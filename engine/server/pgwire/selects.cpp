@@ -113,7 +113,7 @@ Status Selects::inferParameters(const Tokens& query, Parameters& parameters)
     }
     std::vector<sql::DataType> types = typesOfParameters(parameters);
     for (sql::DataType& type : types)
-        if (context_.store.dialect() == sql::SqlDialect::kDefault) type.modifier = 0;
+        if (context_.store.dialect() == sql::SqlDialect::kFlink) type.modifier = 0;
     if (handles(query)) {
         // Some statements, such as INTERVAL $1, can be parsed only with their values.
         if (const Result<PreparedQuery> prepared = prepareQuery(query, queryContext());

@@ -46,7 +46,7 @@ sql::DataType typeOfNested(const ParquetColumn& column, std::size_t depth)
         parts.push_back(
             {child.name, isUntyped ? plainTypeOfNested(child) : sqlTypeOf(child, depth + 1)});
     }
-    // In the default dialect, the elements keep the arithmetic of JSON.
+    // In Flink's dialect, the elements keep the arithmetic of JSON.
     if (column.kind == ParquetKind::kList)
         return sql::computedArray(sql::arrayOf(parts.front().type));
     const bool hasNames = std::ranges::count(parts, "", &sql::Field::name) == 0;

@@ -43,7 +43,7 @@ sql::SourceTable withToleratedTypes(sql::SourceTable table, sql::SqlDialect dial
         if (const std::size_t at = definition->second.find(inferred); at != std::string::npos)
             definition->second.replace(at, inferred.size(), label + cdc::kAnyEnum);
     }
-    if (dialect == sql::SqlDialect::kDefault) {
+    if (dialect == sql::SqlDialect::kFlink) {
         replaceColumnTypes(definition->second, " REAL", " DOUBLE");
         replaceColumnTypes(definition->second, " INTEGER", " BIGINT");
     }

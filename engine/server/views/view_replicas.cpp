@@ -282,8 +282,7 @@ void ViewReplicas::take(std::uint32_t partition, ViewMessage message)
 {
     using Kind = ViewMessage::Kind;
     Lock lock(mutex_);
-    const auto dialect =
-        message.number == 0 ? sql::SqlDialect::kDefault : sql::SqlDialect::kPostgres;
+    const auto dialect = message.number == 0 ? sql::SqlDialect::kFlink : sql::SqlDialect::kPostgres;
     if (message.kind == Kind::kViews
         && (!views_ || encodedViews_ != message.body || dialect_ != dialect)) {
         dialect_ = dialect;

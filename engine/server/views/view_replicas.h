@@ -68,7 +68,7 @@ private:
     std::condition_variable changed_;
     ViewList views_;
     Bytes encodedViews_;
-    std::atomic<sql::SqlDialect> dialect_{sql::SqlDialect::kDefault};
+    std::atomic<sql::SqlDialect> dialect_{sql::SqlDialect::kFlink};
     std::map<Bytes, std::shared_ptr<Replica>> replicas_;  // by encodeView()
     std::uint64_t statusWanted_ = 0;                      // the number of the newest request
     std::vector<ViewMessage> statuses_ = std::vector<ViewMessage>(options_.partitions);

@@ -1,5 +1,5 @@
 #pragma once
-// The internal functions with which the dialect postgresql replaces calls of the default dialect.
+// The internal functions with which the dialect postgresql replaces calls of the dialect flink.
 #include "engine/query/pipeline/scalar/function_table.h"
 
 namespace foreshard::sql {

@@ -13,7 +13,7 @@ Cell cellOf(const Column& column, std::size_t row, ByteArena& texts);
 
 // Its cellLines() are the OutputBatch::columns of the output. Only in PostgreSQL's dialect do
 // arrays and rows have OutputColumn::parts.
-OutputLayout layoutOfOutput(const Output& output, SqlDialect dialect = SqlDialect::kDefault);
+OutputLayout layoutOfOutput(const Output& output, SqlDialect dialect = SqlDialect::kFlink);
 // Adds all rows with the cells of layoutOfOutput(). The offset is the origin; the key is empty.
 void packSinkRows(const Output& output, const RowBatch& rows, OutputPacker& packer);
 

@@ -109,7 +109,7 @@ Result<Scalar> ExpressionBinder::bind(const Syntax& node)
     }
     FS_TRY(Scalar value, bindNode(node));
     if (termCount(value) > kExpressionTermsMax) return expressionTooLarge(node.at);
-    if (isConstantOf(value, TypeKind::kText)) value.type.differsInPostgres = !node.has("sval");
+    if (isConstantOf(value, TypeKind::kText)) value.type.isTypedText = !node.has("sval");
     return value;
 }
 

@@ -181,7 +181,7 @@ Status bindDialect(const Syntax& value, Catalog& catalog)
                          "the first CREATE or SELECT");
     if (isPosixOffset(catalog.timeZone))
         return invalidAt(value.at, "the dialect decides the sign of the time zone: set it first");
-    catalog.dialect = name == "postgresql" ? SqlDialect::kPostgres : SqlDialect::kDefault;
+    catalog.dialect = name == "postgresql" ? SqlDialect::kPostgres : SqlDialect::kFlink;
     return {};
 }
 

@@ -154,8 +154,7 @@ bool hasNoLetters(const Scalar& text)
 // A cast or a function gives a constant the type TEXT. Only a plain literal becomes a CITEXT.
 bool isTypedText(const Scalar& value)
 {
-    return isLiteral(value) && value.type == DataType{TypeKind::kText}
-           && value.type.differsInPostgres;
+    return isLiteral(value) && value.type == DataType{TypeKind::kText} && value.type.isTypedText;
 }
 
 // The operators and functions that the extension citext overloads.

@@ -9,7 +9,7 @@ namespace foreshard::sql::planner {
 Result<Scalar> flattenedArray(Scalar value);
 // {1,2}
 Result<Scalar> postgresTextOfArray(Scalar array, const std::string& zone);
-// Prepares the arrays among a call's arguments for the function of the default dialect.
+// Prepares the arrays among a call's arguments for the function of the dialect flink.
 Status convertArrays(const std::string& name, Scalars& arguments, const std::string& zone);
 
 }  // namespace foreshard::sql::planner

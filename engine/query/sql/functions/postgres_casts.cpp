@@ -76,7 +76,7 @@ bool needsCalendar(const Scalar& value)
     return span && (span->months != 0 || intervalDaysOfText(value.text) == kDaysOrHours);
 }
 
-// The value from which the default dialect's cast gives PostgreSQL's result.
+// The value from which the dialect flink's cast gives PostgreSQL's result.
 Result<Scalar> castOperand(Scalar value, DataType type, const std::string& zone)
 {
     const DataType from = value.type;

@@ -1,5 +1,5 @@
 #pragma once
-// Expresses PostgreSQL's calls, casts and aggregates in those of the default dialect. `zone` is the
+// Expresses PostgreSQL's calls, casts and aggregates in those of the dialect flink. `zone` is the
 // job's time zone. Errors have no position.
 #include "engine/query/sql/graph.h"
 
@@ -38,7 +38,7 @@ inline constexpr const char* kBuildCompactObject = "$compact_build_object";
 // A JSONB value gets the type that has PostgreSQL's order.
 Result<Scalar> postgresSortKey(Scalar value);
 
-// `record` adds an aggregate of the default dialect to the query, and returns its result.
+// `record` adds an aggregate of the dialect flink to the query, and returns its result.
 using RecordAggregate = std::function<Result<Scalar>(BoundCall)>;
 Result<Scalar> postgresAggregate(BoundCall call, const RecordAggregate& record);
 // Converts the arguments and sort keys. Comes before adaptCollectingCall().

@@ -4,7 +4,6 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/binding/decorrelate.h"
-#include "engine/query/sql/dialect_warnings.h"
 #include "engine/query/sql/functions/collecting_calls.h"
 #include "engine/query/sql/functions/derived_aggregates.h"
 #include "engine/query/sql/functions/foreign_calls.h"
@@ -215,9 +214,8 @@ Result<Scalar> QueryCalls::record(BoundCall call, std::optional<Frame> frame)
     std::vector<DataType> types;
     for (const Scalar& argument : call.arguments)
         types.push_back(argument.type);
-    FS_TRY(DataType type,
+    FS_TRY(const DataType type,
            located(call.at, aggregateType(call.function, types, call.distinct, frame.has_value())));
-    type.differsInPostgres = resultDiffersInPostgres(call.function, call.arguments);
     std::vector<BoundCall>& calls =
         frame ? callsOver(std::move(*frame), call.function) : group_.calls;
     for (const BoundCall& other : calls)

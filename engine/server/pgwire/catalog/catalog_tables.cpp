@@ -45,7 +45,7 @@ sql::DataType plannerTypeOf(const CatalogColumn& column, sql::SqlDialect dialect
     if (const auto known = std::ranges::find(allTypes(), column.type, &PgType::name);
         known != allTypes().end() && column.type != "oid")
         type = dataTypeOfOid(known->oid);
-    if (dialect == sql::SqlDialect::kDefault || column.isArray) type.modifier = 0;
+    if (dialect == sql::SqlDialect::kFlink || column.isArray) type.modifier = 0;
     return isVector || column.isArray ? sql::arrayOf(type) : type;
 }
 

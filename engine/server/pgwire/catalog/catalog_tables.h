@@ -30,7 +30,7 @@ const CatalogTable* catalogTableNamed(std::string_view name);
 struct CatalogSubject {
     const NameScope& names;
     const Settings& settings;
-    sql::SqlDialect dialect = sql::SqlDialect::kDefault;  // of the views
+    sql::SqlDialect dialect = sql::SqlDialect::kFlink;  // of the views
 };
 
 // `columns` are those of declared().
