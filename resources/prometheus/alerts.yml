@@ -78,6 +78,12 @@ groups:
         annotations:
           summary: "Records were written to the dead-letter log after operator failures."
           description: "Run `foreshard deadletter` to list them."
+      - alert: ForeshardOutputInError
+        expr: foreshard_stage_failed_rows > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A view or sink is in error because of a rejected row or a failed value."
+          description: "Correct or delete the row, or run `foreshard set-aside`."
       - alert: ForeshardSinkProblem
         expr: foreshard_sink_problem == 1
         for: 2m

@@ -87,6 +87,14 @@ tests:
         exp_samples: [{labels: '{alertname="ForeshardDeadLetters",instance="ill"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'foreshard_stage_failed_rows{instance="well"}', values: 1x20 0x19}
+      - {series: 'foreshard_stage_failed_rows{instance="ill"}', values: 0x35 1x4}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="ForeshardOutputInError",instance="ill"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'foreshard_sink_problem{instance="well"}', values: 0x40}
       - {series: 'foreshard_sink_problem{instance="ill"}', values: 1x40}
     promql_expr_test:

@@ -28,6 +28,8 @@ namespace {
 
 constexpr std::size_t kRememberedChanges = 256;
 constexpr std::size_t kObjectsMax = 2000;
+// Follows the fields, where a machine of format 5 ignores it.
+constexpr char kFormatStamp[] = "format=6";
 
 Error droppedMeanwhile()
 {
@@ -234,11 +236,17 @@ Result<Bytes> draftOfChange(const JobCatalog& base, std::uint64_t change, const 
         "drop some objects, and wait until their storage is deleted");
 }
 
-Bytes encodeCatalog(JobCatalog catalog) { return encodeFields(std::move(catalog)); }
+Bytes encodeCatalog(JobCatalog catalog) { return encodeFields(std::move(catalog)) + kFormatStamp; }
 
 Result<JobCatalog> decodeCatalog(BytesView bytes)
 {
-    return decodeFields<JobCatalog>(bytes).during("read the catalog");
+    FS_TRY(JobCatalog catalog, decodeFields<JobCatalog>(bytes).during("read the catalog"));
+    if (bytes.ends_with(kFormatStamp)) return catalog;
+    // The jobs of format 5 skip rows with errors.
+    for (CatalogObject& object : catalog.objects)
+        if (object.job.generation != 0)
+            object.options += object.options.empty() ? "on_error = 'skip'" : ", on_error = 'skip'";
+    return catalog;
 }
 
 Roster rosterOfJob(Roster cluster, const CatalogJob& job)

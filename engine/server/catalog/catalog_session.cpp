@@ -89,6 +89,15 @@ public:
             });
     }
 
+    std::uint64_t skippedRows(const sql::Output& view) override
+    {
+        const CatalogObject* const object = objectOf(view);
+        if (object == nullptr) return deployed_.skippedRows(view);
+        const std::shared_ptr<JobViews> job =
+            object->stream == 0 ? cluster_.viewsOf(object->job) : nullptr;
+        return job ? job->replicas().skippedRows(shapeOf(*object)) : 0;
+    }
+
     Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) override
     {
         return cluster_.hasDeployedJob() ? deployed_.status(mayWait)

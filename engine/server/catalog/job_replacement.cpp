@@ -2,6 +2,7 @@
 
 #include "engine/common/base/error_reason.h"
 #include "engine/job/change/change_planner.h"
+#include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/server/catalog/definitions.h"
 
 namespace foreshard::catalog {
@@ -25,11 +26,30 @@ bool differOnlyInSpelling(const std::string& a, const std::string& b)
 
 bool differOnlyInTuning(JobDefinition a, JobDefinition b)
 {
+    // Unless on_error is set, a limit decides whether rejected rows are errors.
+    if (!sql::hasSetting(a.sql, "on_error")
+        && a.flags.contains("max-rejects") != b.flags.contains("max-rejects"))
+        return false;
     for (const std::string& flag : tuningFlags()) {
         a.flags.erase(flag);
         b.flags.erase(flag);
     }
     return a.sql == b.sql && a.flags == b.flags && a.partitions == b.partitions;
+}
+
+// As an edit of a job's file does.
+Status inheritOnError(const StatementScope& scope, const CatalogObject& replaced,
+                      CatalogObject& object)
+{
+    FS_TRY(const WrittenOptions stored, readOptions(tokensOf(replaced.options)));
+    FS_TRY(WrittenOptions options, readOptions(tokensOf(object.options)));
+    const auto kept = std::ranges::find(stored, "on_error", &WrittenOption::name);
+    if (kept == stored.end() || std::ranges::contains(options, "on_error", &WrittenOption::name))
+        return {};
+    options.push_back(*kept);
+    object.options = optionsText(options);
+    scope.context.notice(scope.catalog.titleOf(object) + " keeps on_error = " + kept->value[0].sql);
+    return {};
 }
 
 void addVersion(const StatementScope& scope, const CatalogObject* replaced, const ChangePlan& plan,
@@ -57,6 +77,7 @@ Status planJobChange(const StatementScope& scope, const CatalogObject* replaced,
     ChangeFacts facts{.hasJob = replaced != nullptr};
     JobDefinition wanted;
     if (replaced != nullptr) {
+        FS_TRY_STATUS(inheritOnError(scope, *replaced, object));
         if (differOnlyInSpelling(replaced->definition, object.definition))
             object.definition = replaced->definition;
         FS_TRY(const JobDefinition stored, definitionLike(scope, *replaced, *replaced));

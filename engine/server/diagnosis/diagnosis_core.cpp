@@ -151,6 +151,7 @@ std::string DiagnosisCore::summaryOf(const ClusterSnapshot& status,
     if (diagnosis.findings.empty()) return lead.empty() ? "Caught up" : lead;
     const Finding& first = diagnosis.findings.front();
     if (lead.empty() && first.code == finding::kWatermarkHeld) lead = "Results wait";
+    if (lead.empty() && first.code == finding::kOutputInError) lead = "Needs attention";
     return (lead.empty() ? "Caught up, but " : lead + ": ") + first.text;
 }
 

@@ -102,6 +102,7 @@ Status Commands::run(Portal& portal, bool withRows)
     if (portal.hasRun) return {};
     FS_TRY_STATUS(dispatch(portal, withRows));
     portal.hasRun = true;
+    portal.notices.append_range(tables_.takeNotices());
     if (changes_.session() != nullptr)
         std::ranges::move(changes_.session()->takeNotices(), std::back_inserter(portal.notices));
     return {};

@@ -1,5 +1,6 @@
 #include "engine/server/pgwire/table_reader.h"
 
+#include "engine/query/pipeline/failure.h"
 #include "engine/server/pgwire/catalog/system_tables.h"
 
 namespace foreshard::pg {
@@ -8,6 +9,15 @@ Result<sql::RowPages> TableReader::read(const TableOrigin& table, const Catalog&
                                         const sql::WantedKeys& keys)
 {
     hasRead_ = true;
+    FS_TRY(sql::RowPages rows, rowsOf(table, catalog, keys));
+    if (const std::uint64_t skipped = table.isView ? store_.skippedRows(table.stored) : 0)
+        notices_.insert(sql::skippedRowsText("view " + table.name, skipped));
+    return rows;
+}
+
+Result<sql::RowPages> TableReader::rowsOf(const TableOrigin& table, const Catalog& catalog,
+                                          const sql::WantedKeys& keys)
+{
     // As in PostgreSQL, the settings belong to no snapshot.
     if (!settings_.readsRepeatably() || (!table.isView && table.name == "pg_settings"))
         return table.isView ? store_.read(table.stored, keys, mayWait_)

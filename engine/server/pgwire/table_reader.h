@@ -4,6 +4,8 @@
 #include "engine/server/pgwire/cursor.h"
 #include "engine/server/pgwire/prepare_query.h"
 
+#include <set>
+
 namespace foreshard::pg {
 
 class TableReader {
@@ -17,6 +19,8 @@ public:
     // kNoSpace: a snapshot exceeds the memory of queries.
     Result<sql::RowPages> read(const TableOrigin& table, const Catalog& catalog,
                                const sql::WantedKeys& keys);
+    // About the rows that the views have skipped.
+    std::set<std::string> takeNotices() { return std::exchange(notices_, {}); }
     // In this transaction.
     bool hasRead() const { return hasRead_; }
     void endTransaction();
@@ -29,12 +33,15 @@ private:
         Cursor reservation;
     };
 
+    Result<sql::RowPages> rowsOf(const TableOrigin& table, const Catalog& catalog,
+                                 const sql::WantedKeys& keys);
     Result<ViewSnapshot> snapshotOf(const TableOrigin& table, const Catalog& catalog);
 
     ViewStore& store_;
     const Settings& settings_;
     QueryMemory& memory_;
     MayWait mayWait_;
+    std::set<std::string> notices_;
     std::map<std::pair<std::size_t, std::string>, std::unique_ptr<Held>> snapshots_;
     bool hasRead_ = false;
 };

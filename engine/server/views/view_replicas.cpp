@@ -1,6 +1,7 @@
 #include "engine/server/views/view_replicas.h"
 
 #include "engine/common/env/real/system_random.h"
+#include "engine/common/model/status/finding_codes.h"
 #include "engine/common/wire/codec.h"
 #include "engine/query/adhoc/row_index.h"
 #include "engine/query/pipeline/sql_state.h"
@@ -36,6 +37,16 @@ sql::RowPages rowsOfPartitions(const std::vector<Partition>& partitions, const s
             index.find(view, key, found);
     }
     return keys ? found.take() : all;
+}
+
+// A partition whose worker keeps exiting will not answer.
+Status checkNotFailing(const Diagnosis& diagnosis)
+{
+    const std::string failing = std::string(" is ") + nameOf(PartitionState::kFailing) + ':';
+    for (const Finding& one : diagnosis.findings)
+        if (one.code == finding::kPartitionDown && one.text.contains(failing))
+            return Error{Errc::kUnavailable, one.text}.withAdvice(one.advice);
+    return {};
 }
 
 }  // namespace
@@ -118,8 +129,10 @@ void ViewReplicas::replaceJob(std::uint32_t partitions)
 
 Status ViewReplicas::await(Lock& lock, const MayWait& mayWait, const std::function<bool()>& isReady)
 {
-    while (!changed_.wait_for(lock, kAskWaiterEvery, isReady))
+    while (!changed_.wait_for(lock, kAskWaiterEvery, isReady)) {
+        FS_TRY_STATUS(checkNotFailing(diagnosis_));
         FS_TRY_STATUS(mayWait());
+    }
     return {};
 }
 
