@@ -131,7 +131,7 @@ std::optional<DataType> commonType(DataType a, DataType b)
     std::optional<DataType> type = commonPlainType(a, b);
     if (!type) return type;
     type->modifier = commonModifier(a, b);
-    type->isTypedText = a.differsInPostgres || b.differsInPostgres;
+    type->isTypedText = a.isTypedText || b.isTypedText;
     return type;
 }
 
