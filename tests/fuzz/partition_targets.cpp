@@ -7,6 +7,7 @@
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/common/wire/lz4_block.h"
+#include "engine/connectors/broker/commit_record.h"
 #include "engine/connectors/broker/stream_settings.h"
 #include "engine/dataflow/edge/shuffle/stage_sender.h"
 #include "engine/dataflow/shuffle/parcel_order.h"
@@ -226,6 +227,17 @@ std::vector<Bytes> partitionLogSeeds()
     return {withoutChecksum(cut), expandLz4(encoded).value(), joined(log.stored)};
 }
 
+void runCommitRecord(BytesView input)
+{
+    const Result<CommitRecord> record = CommitRecord::decode(1, input);
+    if (record.ok()) FS_CHECK(CommitRecord::decode(1, record->encode())->tables == record->tables);
+}
+
+std::vector<Bytes> commitRecordSeeds()
+{
+    return {CommitRecord{1, {{7, {300, 5, 4, 9, 2, true}}, {9, {}}}}.encode()};
+}
+
 // A split must leave each slot of a file on exactly one side.
 void checkSplit(const StateFileRef& ref, std::uint32_t border)
 {
@@ -338,6 +350,7 @@ std::vector<FuzzTarget> stageTargets()
     all.push_back(
         {"job-records", runJobRecords<TaskRequest, JobReport, JobVersions>, jobRecordSeeds, {}});
     all.push_back({"tail-copy", runTailCopy, tailCopySeeds, {}});
+    all.push_back({"commit-record", runCommitRecord, commitRecordSeeds, {}});
     all.push_back({"parcels", runParcels, parcelSeeds, {emptyParcel()}});
     all.push_back({"partition-log",
                    runPartitionLog,

@@ -2,11 +2,15 @@
 import json
 import re
 import subprocess
+import unittest.mock
 import urllib.error
 import urllib.request
 from base64 import b64encode
 
 import psycopg
+from brokers import NatsServer
+from machines import Machine
+from partitioned import PartitionedTest
 from postgres import BIN
 from program import ProgramTest, reserve_port
 
@@ -101,3 +105,57 @@ class CatalogTest(OperatorClient, ProgramTest):
         except urllib.error.HTTPError as refusal:
             with refusal:
                 return refusal.code, json.load(refusal)
+
+
+class JobsTest(OperatorClient, PartitionedTest):
+    """Machines that a test can kill one by one, on a broker of their own."""
+    MACHINES = 3
+
+    def start_broker(self, hosts):
+        """Its URI."""
+        self.broker = NatsServer(self)
+        return f"jetstream:{self.broker.address}"
+
+    def setUp(self):
+        super().setUp()
+        operators = self.folder / "operators"
+        operators.touch(0o600)
+        operators.write_text("admin:secret\n")
+        start = Machine.start
+        self.enterContext(unittest.mock.patch.object(Machine, "start", lambda one: start(
+            one, "--pg-listen", one.host.at("pg"), "--pg-operators", operators)))
+        hosts = self.hosts(self.MACHINES)
+        replica = self.start_broker(hosts)
+        for host in hosts:
+            if self.machines:
+                self.add(host, "edge,node").start()
+                continue
+            machine = Machine(host, "m0", "edge,node")
+            self.token = machine.call("cluster", "init", "--no-job", "--partitions", 1, "--replica",
+                                      replica, *machine.identity()).stdout
+            self.machines.append(machine.start())
+        self.whole()
+        self.db = self.client(self.machines[0])
+
+    def whole(self, seconds=60):
+        return self.until(lambda status: sum(one["role"] != "learner"
+                                             for one in status["raft"]["members"])
+                          == self.MACHINES)
+
+    @staticmethod
+    def open(machine):
+        return psycopg.connect(host="127.0.0.1", port=machine.host.port("pg"), user="admin",
+                               password="secret", autocommit=True)
+
+    def client(self, machine):
+        def attempt():
+            try:
+                return self.open(machine)
+            except psycopg.OperationalError:
+                return None
+        return self.enterContext(self.wait_for(attempt))
+
+    def await_running(self):
+        live = {one.name for one in self.machines if one.runs()}
+        self.wait_for(lambda: all(job.state == "running" and set(job.machines.split(", ")) <= live
+                                  for job in self.jobs().values()))

@@ -11,7 +11,7 @@ import unittest
 
 import psycopg
 from postgres import Postgres
-from tst_many_jobs import TOTALS, JobsTest, Writer
+from tst_many_jobs import TOTALS, EventsTest, Writer
 
 VIEWS, SINKS = [f"view{n}" for n in range(16)], [f"sink{n:02}" for n in range(4)]
 PAUSE_MAX, IDLE_CORE_MAX, IDLE_BYTES_MAX = 1.0, 0.005, 40e6
@@ -45,7 +45,7 @@ def growth(folder, name):
             yield
 
 
-class TwentyJobs(JobsTest):
+class TwentyJobs(EventsTest):
     @classmethod
     def setUpClass(cls):
         cls.postgres = Postgres(cls)

@@ -23,7 +23,7 @@ class Catalog(CatalogTest):
         client = NatsClient(int(port), {"user": "foreshard", "pass": password})
         names = client.api("STREAM.NAMES")["streams"] or []
         client.close()
-        return set(names)
+        return set(names) - {"FS_table_commits"}
 
     def test_the_printed_command_leads_to_a_live_view(self):
         self.assertEqual(self.psql("""
@@ -135,7 +135,11 @@ class Catalog(CatalogTest):
         create = "BEGIN; CREATE TABLE t (n int); INSERT INTO t VALUES (1)"
         self.rows(create + "; CREATE MATERIALIZED VIEW v AS TABLE t")
         self.assertEqual(self.rows("TABLE t"), [(1,)])
-        self.assertIn("COMMIT first", self.assert_fails("55000", "TABLE v"))
+        self.assertEqual(self.rows("TABLE v"), [(1,)])
+        self.append("in.csv", "n", "1")
+        self.rows(f"CREATE TABLE i (n int) WITH (path = '{self.folder}/in.csv');"
+                  "CREATE MATERIALIZED VIEW w AS TABLE i")
+        self.assertIn("COMMIT first", self.assert_fails("55000", "TABLE w"))
         self.assert_fails("42P01", "TABLE t", on=other)
         self.rows("ROLLBACK")
         self.rows(create)
@@ -152,7 +156,8 @@ class Catalog(CatalogTest):
         self.rows("CREATE MATERIALIZED VIEW other WITH (partitions = 2) AS "
                   "SELECT n, count(*) FROM t GROUP BY n")
         self.await_rows("TABLE other", [(1, 1)])
-        self.rows("DROP MATERIALIZED VIEW other; INSERT INTO t VALUES (2)")
+        self.rows("DROP MATERIALIZED VIEW other")
+        self.rows("INSERT INTO t VALUES (2)")
         self.assertEqual(changes.next_commit(), [(3,)])
         self.rows("DROP MATERIALIZED VIEW total")
         with self.assertRaisesRegex(psycopg.Error, "dropped"):

@@ -6,13 +6,9 @@ import json
 import signal
 import threading
 import unittest
-import unittest.mock
 
 import psycopg
-from brokers import NatsServer
-from catalog_cluster import OperatorClient
-from machines import Machine
-from partitioned import PartitionedTest
+from catalog_cluster import JobsTest
 
 TOTALS = "SELECT writer, count(*), sum(n) FROM events GROUP BY writer"
 
@@ -50,50 +46,7 @@ class Writer(threading.Thread):
         return self.number, self.sent, sum(range(self.sent))
 
 
-class JobsTest(OperatorClient, PartitionedTest):
-    def setUp(self):
-        super().setUp()
-        operators = self.folder / "operators"
-        operators.touch(0o600)
-        operators.write_text("admin:secret\n")
-        start = Machine.start
-        self.enterContext(unittest.mock.patch.object(Machine, "start", lambda one: start(
-            one, "--pg-listen", one.host.at("pg"), "--pg-operators", operators)))
-        self.broker = NatsServer(self)
-        for host in self.hosts(3):
-            if self.machines:
-                self.add(host, "edge,node").start()
-                continue
-            machine = Machine(host, "m0", "edge,node")
-            self.token = machine.call("cluster", "init", "--no-job", "--partitions", 1, "--replica",
-                                      f"jetstream:{self.broker.address}",
-                                      *machine.identity()).stdout
-            self.machines.append(machine.start())
-        self.whole()
-        self.db = self.client(self.machines[0])
-
-    def whole(self, seconds=60):
-        return self.until(lambda status: sum(one["role"] != "learner"
-                                             for one in status["raft"]["members"]) == 3)
-
-    @staticmethod
-    def open(machine):
-        return psycopg.connect(host="127.0.0.1", port=machine.host.port("pg"), user="admin",
-                               password="secret", autocommit=True)
-
-    def client(self, machine):
-        def attempt():
-            try:
-                return self.open(machine)
-            except psycopg.OperationalError:
-                return None
-        return self.enterContext(self.wait_for(attempt))
-
-    def await_running(self):
-        live = {one.name for one in self.machines if one.runs()}
-        self.wait_for(lambda: all(job.state == "running" and set(job.machines.split(", ")) <= live
-                                  for job in self.jobs().values()))
-
+class EventsTest(JobsTest):
     def sunk(self, name):
         """How often the sink's files have each row."""
         return collections.Counter(
@@ -112,7 +65,7 @@ class JobsTest(OperatorClient, PartitionedTest):
             self.assertEqual(self.sunk(sink), rows)
 
 
-class ManyJobs(JobsTest):
+class ManyJobs(EventsTest):
     def progress(self, writers):
         before = [writer.sent for writer in writers]
         self.wait_for(lambda: all(one.sent > sent + 20 for one, sent in zip(writers, before)))

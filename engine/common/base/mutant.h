@@ -81,6 +81,8 @@ enum class Mutant : std::uint8_t {
     kTrustNewPartition,         // an attached partition is taken for an empty one
     kCatalogInPlace,            // a version of the catalog overwrites the parts of the current one
     kTakeUnfinishedWrite,       // a reader of a pushed table takes the rows of a crashed writer
+    kCommitTablesApart,         // a transaction commits each of its pushed tables separately
+    kReadTablesApart,           // a job reads its pushed tables up to different commits
 };
 
 struct MutantName {

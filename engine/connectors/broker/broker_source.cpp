@@ -5,6 +5,7 @@
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/source/arrival_notifier.h"
 #include "engine/connectors/source/pacer.h"
+#include "engine/connectors/source/stream_member.h"
 #include "engine/connectors/source/time_check.h"
 
 #include <algorithm>
@@ -79,6 +80,11 @@ public:
         return feed_.hasThread();
     }
 
+    // These three are for a pushed table, whose stream is the only partition.
+    void noteIn(CommitCut& cut, std::size_t index);
+    void takeOnlyBefore(std::uint64_t position) { limit_ = position; }
+    bool isAtLimit() const { return !entriesLeft_.empty() && isBeyondLimit(entriesLeft_.front()); }
+
 private:
     using Entries = std::span<const FeedChunk::Entry>;
     struct Traits {
@@ -89,6 +95,10 @@ private:
         std::function<void()> onTracesAtRisk;
     };
 
+    bool isBeyondLimit(const FeedChunk::Entry& entry) const
+    {
+        return entry.rowBytes > 0 && entry.after.next > 0 && entry.after.next - 1 > limit_;
+    }
     bool hasEntries();
     std::int64_t eventTimeOf(BytesView row);
     void takeEntries(std::size_t rowsMax, ParsedBatch& out);
@@ -111,6 +121,7 @@ private:
     BytesView rowsLeft_;   // likewise
     std::vector<RowCut> cuts_;
     Instant nextSight_;
+    std::uint64_t limit_ = UINT64_MAX;
     FeedRunner feed_;
 };
 
@@ -135,11 +146,12 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
     batch.due = pacer_.due(now);
     const RecordColumns& records = batch.parsed.records;
     const std::uint64_t begin = position_.byte;
-    while (hasEntries() && records.size() < rowsMax && position_.byte - begin < bytesMax)
+    while (hasEntries() && !isAtLimit() && records.size() < rowsMax
+           && position_.byte - begin < bytesMax)
         takeEntries(rowsMax - records.size(), batch.parsed);
     pacer_.take(records.size());
     batch.times.push_back(holds_.passTime(now));
-    if (entriesLeft_.empty() && state_.outcome) {
+    if ((entriesLeft_.empty() || isAtLimit()) && state_.outcome) {
         batch.end = state_.outcome->ok();
         if (!batch.end && records.empty()) return state_.outcome->error();
     }
@@ -164,6 +176,13 @@ Result<Source::Batch> BrokerSource::read(std::size_t bytesMax, Instant now)
 void BrokerSource::durable(const SourcePosition& position)
 {
     feed_.queue().setDurable(position);
+}
+
+void BrokerSource::noteIn(CommitCut& cut, std::size_t index)
+{
+    hasEntries();
+    const std::uint64_t next = state_.partitions.empty() ? 0 : state_.partitions[0].place.next;
+    cut.note(index, state_.table, std::max<std::uint64_t>(next, 1) - 1);
 }
 
 bool BrokerSource::hasEntries()
@@ -208,6 +227,7 @@ void BrokerSource::takeEntries(std::size_t rowsMax, ParsedBatch& out)
     std::size_t bytes = 0;
     for (; count < entriesLeft_.size() && cuts_.size() < rowsMax; ++count) {
         const FeedChunk::Entry& entry = entriesLeft_[count];
+        if (isBeyondLimit(entry)) break;
         if (entry.rowBytes > 0)
             cuts_.push_back({entry.rowBytes, entry.reason, true, traits_.rowsAreJson});
         bytes += entry.rowBytes;
@@ -313,14 +333,79 @@ SourceSight BrokerSource::sight() const
     return sight;
 }
 
+// Reads a pushed table only up to the cut that it shares with the job's other pushed tables.
+class PushedSource final : public Source, public ArrivalNotifier, public StreamMember {
+public:
+    // Tables with the same `log` have one commit log.
+    PushedSource(std::unique_ptr<BrokerSource> source, std::string log)
+        : source_(std::move(source)), log_(std::move(log))
+    {
+    }
+
+    Result<Batch> read(std::size_t bytesMax, Instant now) override
+    {
+        source_->noteIn(*cut_, index_);
+        if (index_ == 0) cut_->advance();
+        source_->takeOnlyBefore(cut_->limit(index_));
+        FS_TRY(Batch batch, source_->read(bytesMax, now));
+        source_->noteIn(*cut_, index_);
+        batch.endsInTransaction = cut_->isOpen();
+        batch.hasBacklog = batch.hasBacklog || source_->isAtLimit();
+        if (standing() != Standing::kAtCommit) batch.times.front().behind = true;
+        return batch;
+    }
+    void durable(const SourcePosition& position) override { source_->durable(position); }
+    std::string describe() const override { return source_->describe(); }
+    std::uint64_t openRowLine() const override { return 0; }
+    bool replayable() const override { return true; }
+    bool comparable() const override { return false; }
+    bool continues() const override { return false; }
+    bool announceArrivals(std::function<void()> notice) override
+    {
+        return source_->announceArrivals(std::move(notice));
+    }
+
+    Result<bool> join(Source& first) override
+    {
+        const auto* const other = dynamic_cast<PushedSource*>(&first);
+        if (other == nullptr || other->log_ != log_) return false;
+        cut_ = other->cut_;
+        index_ = cut_->add();
+        return true;
+    }
+    Standing standing() const override
+    {
+        if (!cut_->isKnown()) return Standing::kUnknown;
+        return cut_->isOpen() ? Standing::kInTransaction : Standing::kAtCommit;
+    }
+
+private:
+    std::unique_ptr<BrokerSource> source_;
+    std::string log_;
+    std::shared_ptr<CommitCut> cut_ = std::make_shared<CommitCut>();
+    std::size_t index_ = cut_->add();
+};
+
+// Empty unless the source follows one pushed table.
+std::string commitLogOf(const FeedOptions& options)
+{
+    if (!options.ranges.wholeWrites || options.finishAtEnd || !options.share.owns(0)
+        || options.ranges.streams.count > 0 || !options.subject.empty())
+        return {};
+    const std::string& stream = options.topics.front();
+    return serverList(options.address) + '/' + stream.substr(0, stream.rfind('_'));
+}
+
 Result<std::unique_ptr<Source>> startBrokerSource(FeedSetup setup, const SourceRequest& request)
 {
     FS_TRY(std::unique_ptr<RecordFormat> format, setup.makeFormat(request));
     FS_TRY(TimeCheck check, TimeCheck::of(request.schema, request.help.only.value_or(0)));
     check.setLatest(std::min(request.resumeAt.latestMs, request.resumeAt.streamTimeMs));
     auto source = std::make_unique<BrokerSource>(request, std::move(format), check);
+    std::string log = commitLogOf(setup.options);
     FS_TRY_STATUS(source->start(std::move(setup)));
-    return std::unique_ptr<Source>(std::move(source));
+    if (log.empty()) return std::unique_ptr<Source>(std::move(source));
+    return {std::make_unique<PushedSource>(std::move(source), std::move(log))};
 }
 
 }  // namespace

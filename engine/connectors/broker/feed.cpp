@@ -83,6 +83,11 @@ void FeedWriter::setRetention(MessageRetention retention)
     if (std::exchange(state_.retention, retention) != retention) nextState_ = {};
 }
 
+void FeedWriter::showTable(const TableSight& table)
+{
+    if (std::exchange(state_.table, table).record != table.record) nextState_ = {};
+}
+
 Result<BrokerMessage> FeedWriter::decode(const BrokerMessage& message)
 {
     for (Nanos pause = kFeedRetry;; pause = std::min<Nanos>(2 * pause, 2s)) {
@@ -137,6 +142,8 @@ Status FeedWriter::lose(std::size_t index, const LogLoss& loss)
         return {};
     }
     const std::string what = describeLoss(partition, loss);
+    if (options_.ranges.wholeWrites && options_.onLoss == OnLoss::kStop)
+        return lostTableRows().during(partition.id.name());
     if (loss.kind == LogLoss::Kind::kReplaced && options_.onLoss != OnLoss::kReread)
         return Error{Errc::kStale, what
  + ": use another --data, or add on-loss=reread to the source to process all of its current "
@@ -201,6 +208,8 @@ void FeedWriter::addEntry(std::size_t index, std::size_t rowBytes, RejectReason 
 void FeedWriter::addBookmark()
 {
     if (!std::exchange(movedWithoutRow_, false)) return;
+    // A pushed table has no retention, and its readers count on one record for each edit.
+    if (options_.ranges.wholeWrites && !options_.startAtLatest) return;
     nextBookmark_ = FeedClock::now() + kBookmarkEvery;
     chunk_.rows.push_back('\n');
     chunk_.entries.push_back({{}, FeedChunk::kNoPartition, 1, RejectReason::kBlankLine});

@@ -48,6 +48,7 @@ public:
     void show(std::size_t index, std::uint64_t end, bool waits, bool active = false);
     // The least retention of the inputs; assumed to be unlimited until this is called.
     void setRetention(MessageRetention retention);
+    void showTable(const TableSight& table);
     void waitFor(std::string trouble) { state_.waitingFor = std::move(trouble); }
 
     // Waits while the schema registry is unavailable. REQUIRES: it is the next one of the log.

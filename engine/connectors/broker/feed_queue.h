@@ -2,6 +2,7 @@
 // All that passes between the thread that talks to a broker (the feed's) and the edge's strand.
 // Both own it together: a feed that is stuck in a library may outlive its source.
 #include "engine/common/base/time.h"
+#include "engine/connectors/broker/commit_record.h"
 #include "engine/connectors/broker/cursor_core.h"
 #include "engine/connectors/broker/retention_policy.h"
 #include "engine/common/model/rows/record.h"
@@ -37,6 +38,7 @@ struct FeedState {
     bool replayable = false;        // batches get traces
     bool surveyed = false;          // the feed has looked at the broker
     std::optional<MessageRetention> retention = {};
+    TableSight table = {};  // of a pushed table
 };
 
 class FeedQueue {

@@ -1,12 +1,12 @@
 #pragma once
-// A write of a pushed table is a run of messages in its stream. A writer that fails leaves a prefix
-// of that run, which every reader must skip (engine/server/tables/FORMAT.md). Pure.
+// A write of a pushed table is a run of messages in its stream. Readers skip every run that was not
+// committed (engine/server/tables/FORMAT.md). Pure.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/mutant.h"
 
-#include <algorithm>
 #include <charconv>
-#include <vector>
+#include <deque>
+#include <optional>
 
 namespace foreshard {
 
@@ -17,9 +17,12 @@ struct WriteMark {
 
     std::uint64_t write = 0;
     std::uint64_t begin = 0;
-    std::uint64_t end = 0;    // the position after the last message of the whole write
-    std::uint64_t total = 0;  // the messages of this write and of all earlier whole ones
+    std::uint64_t end = 0;    // the position after the last message of the write
+    std::uint64_t total = 0;  // the messages of this write and of all earlier committed ones
+    std::uint64_t tag = 0;    // random; 0: a write of data format 5, which its last message commits
     friend bool operator==(const WriteMark&, const WriteMark&) = default;
+
+    std::uint64_t totalBefore() const { return total - (end - begin); }
 
     // All 0 for a message without a mark.
     static WriteMark of(BytesView message)
@@ -27,9 +30,11 @@ struct WriteMark {
         WriteMark mark;
         if (!message.starts_with(kPrefix)) return mark;
         message.remove_prefix(kPrefix.size());
-        for (std::uint64_t* const field : {&mark.write, &mark.begin, &mark.end, &mark.total}) {
+        for (std::uint64_t* const field :
+             {&mark.write, &mark.begin, &mark.end, &mark.total, &mark.tag}) {
             const char* const stop = std::from_chars(message.begin(), message.end(), *field).ptr;
-            message = BytesView(stop == message.end() ? stop : stop + 1, message.end());
+            if (stop == message.end() || *stop != ' ') break;
+            message = BytesView(stop + 1, message.end());
         }
         return mark;
     }
@@ -38,38 +43,47 @@ struct WriteMark {
     Bytes text() const
     {
         return Bytes(kPrefix) + std::to_string(write) + ' ' + std::to_string(begin) + ' '
-               + std::to_string(end) + ' ' + std::to_string(total) + '"';
+               + std::to_string(end) + ' ' + std::to_string(total)
+               + (tag == 0 ? "" : ' ' + std::to_string(tag)) + '"';
     }
 };
 
-// Holds the messages of a write until its last one has arrived, or one of another write.
+// Holds messages until it is known whether their write was committed. Both methods call
+// take(message, isCommitted) for each message that is now decided, in order.
 template <class Message>
 class WholeWrites {
 public:
-    // In the order of the stream, from any position on. Calls take(message, isWhole) for each
-    // message whose write is now known to be whole or abandoned.
+    // In the order of the stream, from any position on.
     template <class Take>
     void add(std::uint64_t position, const WriteMark& mark, Message message, const Take& take)
     {
-        if (mark != mark_) release(mutant(Mutant::kTakeUnfinishedWrite), take);
-        mark_ = mark;
-        held_.push_back(std::move(message));
-        if (position + 1 >= mark.end) release(true, take);
+        if (position == mark.begin) decide(position, mark.totalBefore(), take);
+        held_.push_back({position, mark.total, std::move(message)});
+        if (mark.tag == 0 && position + 1 >= mark.end) decide(position + 1, mark.total, take);
     }
 
-    const std::vector<Message>& held() const { return held_; }
+    // `total` messages before `end` are committed. REQUIRES: all messages before `end` were added.
+    template <class Take>
+    void decide(std::uint64_t end, std::uint64_t total, const Take& take)
+    {
+        for (; !held_.empty() && held_.front().position < end; held_.pop_front())
+            take(std::move(held_.front().message),
+                 held_.front().total == total || mutant(Mutant::kTakeUnfinishedWrite));
+    }
+
+    std::optional<std::uint64_t> firstHeld() const
+    {
+        return held_.empty() ? std::nullopt : std::optional(held_.front().position);
+    }
 
 private:
-    template <class Take>
-    void release(bool isWhole, const Take& take)
-    {
-        for (Message& message : held_)
-            take(std::move(message), isWhole);
-        held_.clear();
-    }
+    struct Held {
+        std::uint64_t position = 0;
+        std::uint64_t total = 0;
+        Message message;
+    };
 
-    WriteMark mark_;
-    std::vector<Message> held_;
+    std::deque<Held> held_;
 };
 
 }  // namespace foreshard

@@ -17,15 +17,25 @@ namespace {
 // Lanes that are always read together: the members of one stream, or a single other source.
 struct LaneGroup {
     std::vector<SourceLane*> lanes;
-    bool isStream = false;
+    const StreamMember* stream = nullptr;
 
+    bool stands(StreamMember::Standing standing) const
+    {
+        return stream != nullptr && stream->standing() == standing;
+    }
+    bool isUnknown() const { return stands(StreamMember::Standing::kUnknown); }
+    bool isInTransaction() const
+    {
+        return stands(StreamMember::Standing::kInTransaction)
+               || std::ranges::any_of(lanes, &SourceLane::endsInTransaction);
+    }
     // Until its first record, a table of a stream only seems empty. An edit may add one.
     bool awaitsSnapshot() const
     {
         const auto isUnread = [](const SourceLane* lane) {
             return !lane->hasEnded() && lane->cursor().position.cursor.empty();
         };
-        return isStream && std::ranges::any_of(lanes, isUnread);
+        return stands(StreamMember::Standing::kInCursor) && std::ranges::any_of(lanes, isUnread);
     }
 };
 
@@ -90,8 +100,9 @@ private:
     Status addToGroup(SourceLane& lane);
     bool endsInTransaction() const
     {
-        return std::ranges::any_of(lanes_, &SourceLane::endsInTransaction);
+        return std::ranges::any_of(groups_, &LaneGroup::isInTransaction);
     }
+    bool mustPause(const LaneGroup& group) const;
     bool holdsBack(const SourceLane& other, const SourceLane& lane) const;
     bool mustWait(const SourceLane& lane) const;
     std::int64_t heldBackAtMs(const SourceLane& lane) const;
@@ -134,7 +145,7 @@ Status InterleavedSource::addToGroup(SourceLane& lane)
         groups_[i].lanes.push_back(&lane);
         return {};
     }
-    groups_.push_back({{&lane}, member != nullptr});
+    groups_.push_back({{&lane}, member});
     return {};
 }
 
@@ -198,12 +209,20 @@ Result<Source::Batch> InterleavedSource::read(std::size_t bytesMax, Instant now)
 }
 
 // A stream begins no transaction while another has one open, or they might never both be complete.
+// No batch is stored while it is unknown whether it would end within a transaction.
+bool InterleavedSource::mustPause(const LaneGroup& group) const
+{
+    if (group.isUnknown()) return false;
+    if (std::ranges::any_of(groups_, &LaneGroup::isUnknown)) return true;
+    return group.stream != nullptr ? !group.isInTransaction() && endsInTransaction()
+                                   : mustWait(*group.lanes.front());
+}
+
 Result<ParsedBatch> InterleavedSource::readGroup(const LaneGroup& group, std::size_t bytesMax,
                                                  Instant now)
 {
     const SourceLane& first = *group.lanes.front();
-    const bool isOpen = std::ranges::any_of(group.lanes, &SourceLane::endsInTransaction);
-    if (first.hasEnded() || (group.isStream ? !isOpen && endsInTransaction() : mustWait(first))) {
+    if (first.hasEnded() || mustPause(group)) {
         std::ranges::for_each(group.lanes, &SourceLane::pause);
         return ParsedBatch{};
     }
@@ -213,11 +232,11 @@ Result<ParsedBatch> InterleavedSource::readGroup(const LaneGroup& group, std::si
         FS_TRY(ParsedBatch part, readLane(*lane, bytesMax, now));
         if (part.records.empty()) continue;
         parts.push_back(std::move(part));
-        if (group.isStream) appendOrigins(origins, lane->origins());
+        if (group.stream != nullptr) appendOrigins(origins, lane->origins());
     }
     if (parts.empty()) return ParsedBatch{};
     ParsedBatch parsed = concatenated(std::move(parts));
-    append(parsed.records, group.isStream ? origins : first.origins());
+    append(parsed.records, group.stream != nullptr ? origins : first.origins());
     return parsed;
 }
 

@@ -8,9 +8,18 @@ namespace foreshard {
 
 class StreamMember {
 public:
+    enum class Standing : std::uint8_t {
+        kInCursor,  // see source_cursors.h; the stream begins with a snapshot
+        kUnknown,   // the stored position may be within a transaction
+        kAtCommit,
+        kInTransaction  // a record will follow
+    };
+
     virtual ~StreamMember() = default;
     // False: `first` reads another stream. REQUIRES: neither source has been read.
     virtual Result<bool> join(Source& first) = 0;
+    // Of the whole stream.
+    virtual Standing standing() const { return Standing::kInCursor; }
 };
 
 }  // namespace foreshard

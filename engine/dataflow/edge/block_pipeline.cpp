@@ -3,6 +3,7 @@
 #include "engine/common/base/crash_point.h"
 #include "engine/dataflow/edge/block_recipe.h"
 #include "engine/dataflow/edge/stages/stage_cutter.h"
+#include "engine/dataflow/edge/stages/table_meter.h"
 
 #include <algorithm>
 #include <utility>
@@ -57,7 +58,7 @@ std::int64_t BlockPipeline::oldestArrivalMs() const
     return reading_ ? readArrivalMs_ : kNeverMs;
 }
 
-bool BlockPipeline::areSeedsDue(SourceReader::Read& read)
+bool BlockPipeline::areSeedsDue(SourceReader::Read& read, const StageCutter& stages)
 {
     // A pipe or a producer that is just starting should not look empty.
     constexpr Nanos kEmptyAfter = 2s;
@@ -66,17 +67,18 @@ bool BlockPipeline::areSeedsDue(SourceReader::Read& read)
     if (hasHadBlock_ || !read.status.ok()) return false;
     batch.times = batch.takeTimes();
     const bool waits = batch.sight && !batch.sight->waitingFor.empty();
-    if (!emptySince_ || waits || !std::ranges::all_of(batch.times, &InputTime::caughtUp))
-        emptySince_ = strand_.now();
-    hasHadBlock_ = batch.end || strand_.now() - *emptySince_ >= kEmptyAfter;
+    const bool isEmpty = !waits && std::ranges::all_of(batch.times, &InputTime::caughtUp);
+    if (!emptySince_ || !isEmpty) emptySince_ = strand_.now();
+    hasHadBlock_ = batch.end || strand_.now() - *emptySince_ >= kEmptyAfter
+                   || (isEmpty && readsOnlyPushedTables(stages.plan()));
     return hasHadBlock_;
 }
 
 void BlockPipeline::readBlock(const Routing& routing, std::uint64_t bytesMax)
 {
     SourceReader::Read read = reader_.read(strand_.now(), bytesMax);
-    const bool seeds =
-        routing.stages != nullptr && areSeedsDue(read) && routing.stages->needsSeeds();
+    const bool seeds = routing.stages != nullptr && areSeedsDue(read, *routing.stages)
+                       && routing.stages->needsSeeds();
     const std::size_t records = read.status.ok() ? read.batch.parsed.records.size() : 0;
     ReadNews news{records,
                   read.bytes,

@@ -95,7 +95,7 @@ private:
     // On a worker.
     void readBlock(const Routing& routing, std::uint64_t bytesMax);
     // True once, when a job that has never had a record finds all its inputs empty.
-    bool areSeedsDue(SourceReader::Read& read);
+    bool areSeedsDue(SourceReader::Read& read, const StageCutter& stages);
     void cut(const std::shared_ptr<Block>& block, const Routing& routing);
 
     void onRead(ReadNews news, std::shared_ptr<Block> block);

@@ -40,6 +40,12 @@ constexpr auto kStateCodes = std::to_array<std::pair<SqlState, const char*>>({
     {SqlState::kUniqueViolation, "23505"},
     {SqlState::kSerializationFailure, "40001"},
     {SqlState::kUndefinedSavepoint, "3B001"},
+    {SqlState::kActiveTransaction, "25001"},
+    {SqlState::kNoActiveTransaction, "25P01"},
+    {SqlState::kOutcomeUnknown, "08007"},
+    {SqlState::kDiskFull, "53100"},
+    {SqlState::kIoError, "58030"},
+    {SqlState::kDataCorrupted, "XX001"},
 });
 
 }  // namespace

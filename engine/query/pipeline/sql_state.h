@@ -43,7 +43,13 @@ enum class SqlState : std::uint8_t {
     kNotNullViolation,
     kUniqueViolation,
     kSerializationFailure,
-    kUndefinedSavepoint
+    kUndefinedSavepoint,
+    kActiveTransaction,
+    kNoActiveTransaction,
+    kOutcomeUnknown,
+    kDiskFull,
+    kIoError,
+    kDataCorrupted
 };
 
 Error withState(SqlState state, Error error);

@@ -4,6 +4,7 @@
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/dialect.h"
+#include "engine/query/sql/session_syntax.h"
 #include "engine/query/sql/supported_syntax.h"
 
 #include <algorithm>
@@ -109,6 +110,20 @@ public:
     {
         FS_CHECK(tokens_.size() > 1 && tokens_.back().kind == Token::Kind::kEnd);
         FS_TRY_STATUS(rewriteDialect(tokens_));
+        FS_TRY(Syntax statement, parseTree());
+        FS_TRY_STATUS(checkSupported(statement, statementName()));
+        return statement;
+    }
+
+    Result<Syntax> parseForSession()
+    {
+        restoresOptionNames_ = false;
+        return parseTree();
+    }
+
+private:
+    Result<Syntax> parseTree()
+    {
         quoteNewKeywords(tokens_);
         FS_TRY(const std::string text, runParser());
         const Json tree = Json::parse(text, nullptr, false);
@@ -116,11 +131,9 @@ public:
             return invalidAt(tokens_[0].at, "the statement cannot be read: save the SQL as UTF-8");
         Syntax statement;
         FS_TRY_STATUS(convert(tree["stmts"].front()["stmt"], statement, 0, 0));
-        FS_TRY_STATUS(checkSupported(statement, statementName()));
         return statement;
     }
 
-private:
     std::string statementName() const
     {
         const bool twoWords =
@@ -234,8 +247,9 @@ private:
     void restoreText(const std::string& type, Syntax& value, std::size_t token) const
     {
         const std::string& field = value.field;
-        if (field == "defname") value.text = tokens_[token].text;
-        if (field == "name" && type == "VariableSetStmt") value.text = tokens_[1].text;
+        if (restoresOptionNames_ && field == "defname") value.text = tokens_[token].text;
+        if (restoresOptionNames_ && field == "name" && type == "VariableSetStmt")
+            value.text = tokens_[1].text;
         if (field == "name" && type == "ResTarget") respell(value, token, true);
         if (field == "colname" || field == "relname") respell(value, token);
         if (field == "ival" && value.text.empty()) value.text = integerBelowOne(token);
@@ -315,6 +329,7 @@ private:
     std::string sql_;
     std::vector<std::size_t> starts_;  // of each token in sql_
     std::size_t unnamedSubqueries_ = 0;
+    bool restoresOptionNames_ = true;
 };
 
 }  // namespace
@@ -339,6 +354,11 @@ std::vector<std::string> Syntax::texts() const
 Result<Syntax> parseStatement(Tokens tokens, SqlDialect dialect)
 {
     return StatementParser(std::move(tokens), dialect).parse();
+}
+
+Result<Syntax> parseSessionStatement(Tokens tokens)
+{
+    return StatementParser(std::move(tokens), SqlDialect::kPostgres).parseForSession();
 }
 
 std::string calledName(const Syntax& node)

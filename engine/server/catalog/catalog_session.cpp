@@ -9,6 +9,21 @@ namespace {
 constexpr std::uint64_t kNoticedLagMs = 10'000;
 constexpr Nanos kDeployedWait = 500ms;
 
+// The job of a new materialized view starts at the commit. Until then, its transaction reads one
+// that has only pushed tables as a plain view.
+void describeWithNewViews(const JobCatalog& catalog, pg::Catalog& relations)
+{
+    describeObjects(catalog, relations);
+    for (pg::Relation& relation : relations.relations) {
+        if (relation.kind != pg::RelationKind::kMaterializedView) continue;
+        const CatalogObject* const view = catalog.find(relation.oid);
+        if (view == nullptr || view->job.since != 0 || std::ranges::contains(view->job.streams, 0U))
+            continue;
+        relation.kind = pg::RelationKind::kView;
+        relation.storedAs.clear();
+    }
+}
+
 class CatalogSession final : public pg::ChangeSession {
 public:
     CatalogSession(ClusterCatalog& cluster, ViewStore& deployed, pg::QueryMemory& memory,
@@ -47,10 +62,7 @@ public:
             FS_TRY(const OpenView open, openView(*object, mayWait));
             return open.job->replicas().read(open.shape, keys, open.mayWait);
         }
-        FS_TRY(const std::shared_ptr<PushedTable> table, cluster_.tableOf(*object));
-        FS_TRY(sql::RowPages rows,
-               transaction_.isNew(*object) ? sql::RowPages() : table->read(keys, mayWait));
-        return transaction_.withOwnRows(object->stream, std::move(rows), keys);
+        return transaction_.read(*object, keys, mayWait);
     }
 
     Result<ViewSnapshot> snapshot(const sql::Output& view, const MayWait& mayWait) override
@@ -61,12 +73,7 @@ public:
             FS_TRY(const OpenView open, openView(*object, mayWait));
             return open.job->replicas().snapshot(open.shape, open.mayWait);
         }
-        FS_TRY(const std::shared_ptr<PushedTable> table, cluster_.tableOf(*object));
-        FS_TRY(const ViewSnapshot rows,
-               transaction_.isNew(*object) ? ViewSnapshot() : table->snapshot(mayWait));
-        return ViewSnapshot([this, rows, stream = object->stream](const sql::WantedKeys& keys) {
-            return transaction_.withOwnRows(stream, rows ? rows(keys) : sql::RowPages(), keys);
-        });
+        return transaction_.snapshot(*object, mayWait);
     }
 
     Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
@@ -155,6 +162,7 @@ public:
 
     std::size_t mark() const override { return transaction_.mark(); }
     void rollBack(std::size_t mark) override { transaction_.rollBack(mark); }
+    void releaseMoment() override { transaction_.releaseMoment(); }
     Status commit(const MayWait& mayWait) override { return transaction_.commit(mayWait); }
 
 private:
@@ -203,7 +211,7 @@ private:
                deployedViews(isOperator_ || !next.objects->objects.empty(), mayWait));
         if (next.objects == seen_.objects && next.deployed == seen_.deployed) return {};
         pg::Catalog relations = pg::catalogOfViews(*next.deployed);
-        describeObjects(*next.objects, relations);
+        describeWithNewViews(*next.objects, relations);
         std::vector<sql::Output> views = *next.deployed;
         for (const CatalogObject& object : next.objects->objects)
             if (std::string name = storedNameOf(object); !name.empty())
@@ -254,7 +262,8 @@ private:
         std::vector<std::uint64_t> messages = job.backfill;
         for (std::size_t i = 0; i < messages.size(); ++i)
             messages[i] = std::max(messages[i], transaction_.writtenTotal(job.streams[i]));
-        FS_TRY(const bool hasWrites, open.job->await(open.shape, messages, open.mayWait)
+        const bool isPushed = !job.streams.empty() && !std::ranges::contains(job.streams, 0U);
+        FS_TRY(const bool hasWrites, open.job->await(open.shape, messages, isPushed, open.mayWait)
                                          .during(title + " has not caught up"));
         if (!hasWrites)
             notices_.insert(title + " may lack the newest writes: its partitions are still busy");

@@ -2,11 +2,14 @@
 
 #include "engine/common/env/real/system_random.h"
 #include "engine/server/catalog/catalog_session.h"
+#include "engine/server/tables/stream_files.h"
+#include "engine/server/tables/table_commit.h"
 
 namespace foreshard::catalog {
 namespace {
 
 constexpr Nanos kAskLeaderAgainAfter = 250ms;
+constexpr std::uint32_t kFirstFormatWithCommitLog = 6;
 constexpr char kAwaitingLeader[] = "wait for the cluster's leader";
 
 }  // namespace
@@ -14,8 +17,12 @@ constexpr char kAwaitingLeader[] = "wait for the cluster's leader";
 void ClusterCatalog::showRoster(const Roster& roster)
 {
     const Lock lock(mutex_);
-    if (roster.replica != roster_.replica) streams_.reset();
+    if (roster.replica != roster_.replica) {
+        streams_.reset();
+        tables_.clear();
+    }
     roster_ = roster;
+    changed_.notify_all();
 }
 
 void ClusterCatalog::showCatalog(SharedJobCatalog catalog)
@@ -87,9 +94,10 @@ Status ClusterCatalog::commit(const CatalogEdit& edit, const std::string& actor,
         if (encoded.empty()) return {};
         host_.order({.draft = std::move(encoded), .actor = actor});
         Lock lock(mutex_);
-        if (!changed_.wait_for(lock, kAskLeaderAgainAfter, [&] { return catalog_ != base; }))
-            FS_TRY_STATUS(
-                mayWait().during("no leader has confirmed the change, which may still apply"));
+        if (changed_.wait_for(lock, kAskLeaderAgainAfter, [&] { return catalog_ != base; }))
+            continue;
+        if (const Status waited = mayWait(); !waited.ok())
+            return unknownOutcome(waited.error().during("no leader has confirmed the change"));
     }
 }
 
@@ -116,9 +124,31 @@ Result<std::shared_ptr<TableStreams>> ClusterCatalog::streams()
 {
     const Lock lock(mutex_);
     if (!streams_) {
-        FS_TRY(streams_, TableStreams::open(roster_.replica));
+        FS_TRY(streams_,
+               TableStreams::open(roster_.replica, privateBrokerStore(host_.machineFolder)));
+        commitLog_ = std::make_shared<CommitLog>(streams_->commitStream());
     }
     return streams_;
+}
+
+Result<std::shared_ptr<CommitLog>> ClusterCatalog::commitLog()
+{
+    FS_TRY_STATUS(streams());
+    const Lock lock(mutex_);
+    return commitLog_;
+}
+
+Status ClusterCatalog::awaitCommitLogFormat(const MayWait& mayWait)
+{
+    Lock lock(mutex_);
+    while (roster_.dataFormat < kFirstFormatWithCommitLog) {
+        if (const Status waited = mayWait(); !waited.ok())
+            return waited.error()
+                .during("rows cannot be written until the cluster has switched its data format")
+                .withAdvice("upgrade all of its machines");
+        changed_.wait_for(lock, kAskLeaderAgainAfter);
+    }
+    return {};
 }
 
 Result<std::shared_ptr<PushedTable>> ClusterCatalog::tableOf(const CatalogObject& table)
@@ -127,8 +157,9 @@ Result<std::shared_ptr<PushedTable>> ClusterCatalog::tableOf(const CatalogObject
     const Lock lock(mutex_);
     std::shared_ptr<PushedTable>& open = tables_[table.stream];
     if (!open)
-        open = std::make_shared<PushedTable>(shapeOf(table), all->streamOf(table.stream),
-                                             PushedTable::Options{host_.viewBytesMax});
+        open =
+            std::make_shared<PushedTable>(table.stream, shapeOf(table), all->streamOf(table.stream),
+                                          commitLog_, host_.viewBytesMax);
     return open;
 }
 

@@ -21,6 +21,7 @@ public:
         // Gives a running job the tuningFlags() of the definition.
         std::function<Status(const JobDefinition&, CatalogJob&)> retune;
         std::uint64_t viewBytesMax = 0;
+        std::string machineFolder;
         bool refusesChanges = false;  // of the catalog, because of --no-deploy
     };
 
@@ -40,8 +41,8 @@ public:
     Result<SharedJobCatalog> current(const MayWait& mayWait);
     // kUnsupported until the cluster has the data format of the catalog.
     Status checkFormat();
-    // Applies the edit to the newest version, again if another one is committed first. After a
-    // timeout, the edit may still be committed.
+    // Applies the edit to the newest version, again if another one is committed first. After an
+    // unknownOutcome(), the edit may still be committed.
     Status commit(const CatalogEdit& edit, const std::string& actor, const MayWait& mayWait);
     // As the leader sees them after the call.
     Result<std::vector<CatalogEntry>> jobs(const MayWait& mayWait);
@@ -49,6 +50,9 @@ public:
     CatalogEntry lastStateOf(std::uint64_t generation);
 
     Result<std::shared_ptr<TableStreams>> streams();
+    Result<std::shared_ptr<CommitLog>> commitLog();
+    // Machines of earlier releases do not read the commit log.
+    Status awaitCommitLogFormat(const MayWait& mayWait);
     // REQUIRES: the table has a stream, which need not exist yet.
     Result<std::shared_ptr<PushedTable>> tableOf(const CatalogObject& table);
     // Null if the job is not in the current version.
@@ -66,6 +70,7 @@ private:
     std::uint64_t listing_ = 0;  // of jobs_
     std::vector<CatalogEntry> jobs_;
     std::shared_ptr<TableStreams> streams_;
+    std::shared_ptr<CommitLog> commitLog_;                          // of streams_
     std::map<std::uint64_t, std::shared_ptr<PushedTable>> tables_;  // by stream
     std::map<std::uint64_t, std::shared_ptr<JobViews>> views_;      // by generation
 };

@@ -1,5 +1,6 @@
 #include "engine/server/catalog/job_views.h"
 
+#include <algorithm>
 #include <thread>
 
 namespace foreshard::catalog {
@@ -57,9 +58,11 @@ Result<bool> JobViews::awaitShuffles(std::vector<ClusterSnapshot> partitions,
 }
 
 Result<bool> JobViews::await(const sql::Output& view, const std::vector<std::uint64_t>& messages,
-                             const MayWait& mayWait)
+                             bool awaitsSeeds, const MayWait& mayWait)
 {
-    if (const std::lock_guard lock(mutex_); coversMessages(copied_, messages)) return true;
+    if (const std::lock_guard lock(mutex_);
+        coversMessages(copied_, messages) && !(awaitsSeeds && copied_.empty()))
+        return true;
     std::vector<std::uint64_t> settled;
     std::vector<ClusterSnapshot> partitions;
     while (true) {
@@ -68,7 +71,10 @@ Result<bool> JobViews::await(const sql::Output& view, const std::vector<std::uin
         // Only the first partition reads a table's stream.
         for (const TableSnapshot& table : partitions.front().source.tables)
             settled.push_back(table.settled);
-        if (coversMessages(settled, messages)) break;
+        const bool hasNoRecords = std::ranges::all_of(settled, std::logical_not());
+        const bool lacksSeeds = awaitsSeeds && hasNoRecords
+                                && (settled.empty() || ShuffleTotals({partitions.front()}).isBusy);
+        if (coversMessages(settled, messages) && !lacksSeeds) break;
         FS_TRY_STATUS(mayWait());
         std::this_thread::sleep_for(kAskSettledEvery);
     }

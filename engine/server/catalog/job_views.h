@@ -13,16 +13,17 @@ public:
     }
 
     ViewReplicas& replicas() { return replicas_; }
-    // Returns when the copy has the results of so many messages of each source table. False: other
-    // input has kept the job's shuffles busy, so that is not certain.
+    // Returns when the copy has the results of so many messages of each source table, and with
+    // `awaitsSeeds` those of empty tables. False: other input has kept the job's shuffles busy, so
+    // that is not certain.
     Result<bool> await(const sql::Output& view, const std::vector<std::uint64_t>& messages,
-                       const MayWait& mayWait);
+                       bool awaitsSeeds, const MayWait& mayWait);
 
 private:
     Result<bool> awaitShuffles(std::vector<ClusterSnapshot> partitions, const MayWait& mayWait);
 
     std::mutex mutex_;                   // guards copied_
-    std::vector<std::uint64_t> copied_;  // by source table
+    std::vector<std::uint64_t> copied_;  // by source table; empty at first
     ViewReplicas replicas_;
 };
 

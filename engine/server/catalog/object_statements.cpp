@@ -32,8 +32,9 @@ Result<const CatalogObject*> readObjectOfKind(StatementReader& in, ObjectKind ki
     return object;
 }
 
-// Rows without a key cannot be retracted, so the table gets a new stream, and its views new jobs.
-Status replaceStream(ObjectId id, const Token& at, const StatementScope& scope)
+// Gives the table a new stream, and its views new jobs. `task` is for errors.
+Status replaceStream(ObjectId id, const std::string& task, const Token& at,
+                     const StatementScope& scope)
 {
     FS_TRY(const SharedJobCatalog before, scope.transaction.draft(scope.context.mayWait));
     JobCatalog after = *before;
@@ -42,10 +43,10 @@ Status replaceStream(ObjectId id, const Token& at, const StatementScope& scope)
     *std::ranges::find(after.objects, id, &CatalogObject::id) = replaced[0];
     for (const CatalogObject* const reader : before->dependentsOf(id)) {
         if (reader->kind == ObjectKind::kSink)
-            return errorAt(at, SqlState::kDependentObjects,
-                           "cannot truncate a table without a primary key: "
-                               + before->titleOf(*reader) + " has delivered its rows",
-                           "drop the sink first");
+            return errorAt(
+                at, SqlState::kDependentObjects,
+                "cannot " + task + ": " + before->titleOf(*reader) + " has delivered its rows",
+                "drop the sink first");
         if (reader->job.generation != 0)
             FS_TRY_STATUS(scope.planJob(after, replaced.emplace_back(*reader)));
     }
@@ -69,6 +70,26 @@ Status replaceStream(ObjectId id, const Token& at, const StatementScope& scope)
             Error{Errc::kBusy, "another session has changed the table or its views"}.withAdvice(
                 "repeat the statement"));
     });
+}
+
+// Copies what the broker still has of the table to a new stream.
+Status acceptDataLoss(const CatalogObject& table, const Token& at, const StatementScope& scope)
+{
+    if (table.stream == 0)
+        return errorAt(at, SqlState::kWrongObjectType,
+                       scope.catalog.titleOf(table) + " has no pushed rows",
+                       "name a table without a connector");
+    FS_TRY(const std::shared_ptr<PushedTable> old, scope.cluster.tableOf(table));
+    FS_TRY(RowEdits edits, old->remainingEdits(scope.context.mayWait));
+    std::map<Bytes, BytesView> rows;  // by key
+    for (RowEdit& edit : edits)
+        if (old->codec().hasKey())
+            edit.before = std::exchange(
+                rows[old->codec().keyOf(edit.after.empty() ? edit.before : edit.after)],
+                edit.after);
+    FS_TRY_STATUS(replaceStream(table.id, "accept the loss", at, scope));
+    FS_TRY(const SharedJobCatalog after, scope.transaction.draft(scope.context.mayWait));
+    return scope.transaction.add(*after->find(table.id), {std::move(edits)});
 }
 
 Status setTextRows(pg::Cursor& cursor, const std::vector<std::string>& names,
@@ -173,6 +194,11 @@ Result<std::string> runAlter(StatementReader& in, const StatementScope& scope)
     const bool mayBeMissing = in.accept({"if", "exists"});
     FS_TRY(const CatalogObject* const object,
            readObjectOfKind(in, kind, mayBeMissing, scope, true));
+    if (const Token& word = in.peek(); in.accept({"accept", "data", "loss"})) {
+        FS_TRY_STATUS(in.expectEnd());
+        if (object != nullptr) FS_TRY_STATUS(acceptDataLoss(*object, word, scope));
+        return tagOf("alter", kind);
+    }
     if (!in.accept({"rename", "to"}))
         return sql::planner::refusedAt(in.peek().at, "this change",
                                        "use RENAME TO, or CREATE OR REPLACE");
@@ -206,7 +232,9 @@ Result<std::string> runTruncate(StatementReader& in, const StatementScope& scope
         FS_TRY(const CatalogObject* const table,
                readObjectOfKind(in, ObjectKind::kTable, false, scope));
         if (table->stream != 0 && shapeOf(*table).primaryKey.empty()) {
-            FS_TRY_STATUS(replaceStream(table->id, at, scope));
+            // Rows without a key cannot be retracted.
+            FS_TRY_STATUS(
+                replaceStream(table->id, "truncate a table without a primary key", at, scope));
             continue;
         }
         const Tokens deletion =

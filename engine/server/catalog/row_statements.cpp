@@ -39,10 +39,7 @@ Result<RowsByKey> rowsWithKeysOf(const RowEdits& edits, const CatalogObject& tab
     sql::WantedKeys keys = std::set<Bytes>();
     for (const RowEdit& edit : edits)
         if (!edit.after.empty()) keys->insert(stored->codec().keyOf(edit.after));
-    FS_TRY(sql::RowPages pages, scope.transaction.isNew(table)
-                                    ? sql::RowPages()
-                                    : stored->read(keys, scope.context.mayWait));
-    pages = scope.transaction.withOwnRows(table.stream, std::move(pages), keys);
+    FS_TRY(const sql::RowPages pages, scope.transaction.read(table, keys, scope.context.mayWait));
     RowsByKey rows;
     for (const sql::CountedRow& row : sql::rowsOfPages(pages))
         rows[stored->codec().keyOf(row.packed)] = row.packed;
@@ -93,7 +90,9 @@ Result<std::uint64_t> insertRows(RowBuilder& rows, const Conflict& conflict, Byt
         write.key = textHash(key) | 1U;
         write.id = (textHash(request) ^ write.key) | 1U;
         FS_TRY(const std::shared_ptr<PushedTable> open, scope.cluster.tableOf(table));
-        FS_TRY(stored, open->storedEdits(write, scope.context.mayWait));
+        FS_TRY(stored, scope.transaction.isNew(table)
+                           ? 0
+                           : open->storedEdits(write, scope.context.mayWait));
         if (stored > 0) write.edits.clear();
     }
     if (rows.codec().hasKey()) {

@@ -1,6 +1,7 @@
 #include "engine/server/catalog/transaction.h"
 
 #include "engine/common/env/real/system_random.h"
+#include "engine/server/tables/table_commit.h"
 
 namespace foreshard::catalog {
 namespace {
@@ -60,6 +61,12 @@ Status Transaction::add(CatalogEdit edit, const MayWait& mayWait)
 
 Status Transaction::add(const CatalogObject& table, TableWrite write)
 {
+    if (const auto own = rows_.find(table.stream);
+        own != rows_.end() && (write.key != 0 || own->second.write.key != 0))
+        return Error{Errc::kUnsupported,
+                     "idempotency_key applies to one statement, but the transaction has several "
+                     "for this table"}
+            .withAdvice("send each in a message of its own");
     std::size_t bytes = steps_.empty() ? 0 : steps_.back().bytes;
     for (const RowEdit& edit : write.edits)
         bytes += sizeof(RowEdit) + kCopiesOfRow * (edit.before.size() + edit.after.size());
@@ -80,6 +87,37 @@ Status Transaction::add(const CatalogObject& table, TableWrite write)
 bool Transaction::isNew(const CatalogObject& table) const
 {
     return !steps_.empty() && !hasStream(*base_, table.stream);
+}
+
+Result<Moment> Transaction::moment(const MayWait& mayWait)
+{
+    if (moment_) return moment_;
+    FS_TRY(const std::shared_ptr<CommitLog> log, cluster_.commitLog());
+    FS_TRY(moment_, log->now(mayWait));
+    return moment_;
+}
+
+Result<sql::RowPages> Transaction::read(const CatalogObject& table, const sql::WantedKeys& keys,
+                                        const MayWait& mayWait)
+{
+    if (isNew(table)) return withOwnRows(table.stream, {}, keys);
+    FS_TRY(const std::shared_ptr<PushedTable> stored, cluster_.tableOf(table));
+    FS_TRY(const Moment at, moment(mayWait));
+    FS_TRY(sql::RowPages rows, stored->read(at, keys, mayWait).during(base_->titleOf(table)));
+    return withOwnRows(table.stream, std::move(rows), keys);
+}
+
+Result<ViewSnapshot> Transaction::snapshot(const CatalogObject& table, const MayWait& mayWait)
+{
+    ViewSnapshot rows;
+    if (!isNew(table)) {
+        FS_TRY(const std::shared_ptr<PushedTable> stored, cluster_.tableOf(table));
+        FS_TRY(const Moment at, moment(mayWait));
+        FS_TRY(rows, stored->snapshot(at, mayWait).during(base_->titleOf(table)));
+    }
+    return ViewSnapshot([this, rows, stream = table.stream](const sql::WantedKeys& keys) {
+        return withOwnRows(stream, rows ? rows(keys) : sql::RowPages(), keys);
+    });
 }
 
 sql::RowPages Transaction::withOwnRows(std::uint64_t stream, sql::RowPages committed,
@@ -129,29 +167,53 @@ void Transaction::rollBack(std::size_t mark)
     static_cast<void>(reservation_.reserve(steps_.empty() ? 0 : steps_.back().bytes));
 }
 
-// New tables come first, because nobody sees them yet, and then those whose keys can conflict.
-Status Transaction::storeRows(const JobCatalog& catalog, bool& hasChanged, const MayWait& mayWait)
+bool Transaction::changesCatalog() const
 {
-    std::multimap<int, const CatalogObject*> tables;
-    for (const CatalogObject& table : catalog.objects)
-        if (table.stream != 0 && (isNew(table) || rows_.contains(table.stream)))
-            tables.emplace(isNew(table) ? 0 : shapeOf(table).primaryKey.empty() ? 2 : 1, &table);
-    // Once one table has changed, a cancellation would leave a part of the transaction.
-    auto persistsUntil = std::chrono::steady_clock::time_point::min();
-    const MayWait mayContinue = [&] {
-        return std::chrono::steady_clock::now() < persistsUntil ? Status{} : mayWait();
-    };
-    for (const auto& [rank, table] : tables) {
-        FS_TRY(const std::shared_ptr<PushedTable> rows, cluster_.tableOf(*table));
-        const std::string task = "write to " + catalog.titleOf(*table);
-        if (isNew(*table)) FS_TRY_STATUS(rows->create(mayWait).during(task));
-        if (!rows_.contains(table->stream)) continue;
-        FS_TRY(writtenTotals_[table->stream],
-               rows->write(rows_.at(table->stream).write, mayContinue).during(task));
-        hasChanged = hasChanged || !isNew(*table);
-        if (hasChanged)
-            persistsUntil = std::chrono::steady_clock::now() + PushedTable::Options().persistsFor;
+    return std::ranges::any_of(steps_, [](const Step& step) { return step.edit != nullptr; });
+}
+
+// The catalog and the commit log cannot change together. Nobody sees the rows of a new table before
+// the catalog has it, so that is the commit point of such rows.
+Status Transaction::checkOneCommitPoint(const JobCatalog& catalog) const
+{
+    if (!changesCatalog()) return {};
+    for (const CatalogObject& table : catalog.objects) {
+        const auto own = rows_.find(table.stream);
+        if (own == rows_.end() || own->second.write.edits.empty() || isNew(table)) continue;
+        return Error{Errc::kUnsupported,
+                     "the transaction is rolled back: it changes both the catalog and the rows of "
+                     "the existing "
+                         + catalog.titleOf(table)}
+            .withAdvice(
+                "send CREATE, ALTER, DROP and the TRUNCATE of a table without a key separately, "
+                "or put COMMIT between them and the rows");
     }
+    return {};
+}
+
+Status Transaction::storeRows(const JobCatalog& catalog, const MayWait& mayWait)
+{
+    std::vector<TableChange> changes;
+    for (const CatalogObject& table : catalog.objects) {
+        const auto own = rows_.find(table.stream);
+        if (table.stream == 0 || (!isNew(table) && own == rows_.end())) continue;
+        const std::string title = catalog.titleOf(table);
+        FS_TRY(const std::shared_ptr<PushedTable> rows, cluster_.tableOf(table));
+        if (isNew(table)) FS_TRY_STATUS(rows->create(mayWait).during("create " + title));
+        if (own == rows_.end()) continue;
+        if (!own->second.write.edits.empty()) {
+            changes.push_back({own->second.table.get(), &own->second.write, title});
+        } else {
+            FS_TRY(writtenTotals_[table.stream], rows->total(mayWait).during("write to " + title));
+        }
+    }
+    if (changes.empty()) return {};
+    FS_TRY_STATUS(cluster_.awaitCommitLogFormat(mayWait));
+    FS_TRY(const std::shared_ptr<CommitLog> log, cluster_.commitLog());
+    const auto tag = static_cast<std::uint32_t>(SystemRandom().next() | 1U);
+    FS_TRY(const auto totals, commitChanges(*log, std::move(changes), tag, mayWait));
+    for (const auto& [stream, total] : totals)
+        writtenTotals_[stream] = total;
     return {};
 }
 
@@ -172,33 +234,32 @@ Status Transaction::storeCatalog(const MayWait& mayWait)
         }
         return {};
     };
-    const auto isEdit = [](const Step& step) { return step.edit != nullptr; };
-    return std::ranges::any_of(steps_, isEdit) ? cluster_.commit(edit, actor_, mayWait) : Status{};
+    return cluster_.commit(edit, actor_, mayWait);
 }
 
 Status Transaction::commit(const MayWait& mayWait)
 {
+    releaseMoment();
     if (steps_.empty()) return {};
     FS_TRY(const SharedJobCatalog catalog, draft(mayWait));
-    bool hasChanged = false;
-    Status status = storeRows(*catalog, hasChanged, mayWait);
-    const bool isOffered = status.ok();
-    if (status.ok()) status = storeCatalog(mayWait);
+    FS_TRY_STATUS(checkOneCommitPoint(*catalog));
+    Status status = storeRows(*catalog, mayWait);
+    if (changesCatalog() && status.ok())
+        status = storeCatalog(mayWait);
+    else if (changesCatalog() && isUnknownOutcome(status.error()))
+        status = Error{Errc::kUnavailable,
+                       "the transaction is rolled back: the broker has not confirmed the rows of "
+                       "its new tables"}
+                     .withAdvice("check that most NATS servers are running, and repeat it");
     if (status.ok()) return {};
-    Error error = status.error();
+    const Error& error = status.error();
     // A draft that the leader has not confirmed may still be committed, and needs its streams.
-    const bool isInDoubt = isOffered && (error.code == Errc::kTimeout || error.code == Errc::kIo);
     for (const CatalogObject& table : catalog->objects)
-        if (table.stream != 0 && isNew(table) && !isInDoubt)
+        if (table.stream != 0 && isNew(table) && !isUnknownOutcome(error))
             if (const auto streams = cluster_.streams(); streams.ok())
                 static_cast<void>((*streams)->remove(table.stream));
-    if (!hasChanged)
-        return error.code == Errc::kStale ? sql::withState(SqlState::kSerializationFailure, error)
-                                          : error;
-    // A client repeats a transaction after a serialization failure, which would store rows twice.
-    return Error{error.code == Errc::kIo ? Errc::kIo : Errc::kUnavailable,
-                 "the transaction is stored only in part: " + error.withoutAdvice().message}
-        .withAdvice("check which tables have its rows");
+    return error.code == Errc::kStale ? sql::withState(SqlState::kSerializationFailure, error)
+                                      : error;
 }
 
 }  // namespace foreshard::catalog

@@ -82,6 +82,7 @@ catalog::ClusterCatalog::Host HostedJobs::hostOfCatalog()
     host.retune = std::bind_front(retuneCatalogJob, std::cref(options_));
     if (options_.pgServer != nullptr) host.viewBytesMax = options_.pgServer->viewBytesMax();
     host.refusesChanges = options_.refusesTasks;
+    host.machineFolder = options_.folder.path;
     return host;
 }
 

@@ -6,8 +6,8 @@ fs_add_module(server_pgwire
         catalog/catalog_rewrite.cpp catalog/catalog_source.cpp names.cpp prepare_query.cpp
         relations.cpp resolve_names.cpp
         changes.cpp client_encoding.cpp commands.cpp copy_format.cpp http_input.cpp row_input.cpp script_channel.cpp
-        cursor.cpp login.cpp parameters.cpp selects.cpp server.cpp session.cpp settings.cpp
-        socket_channel.cpp catalog/system_tables.cpp table_reader.cpp value_writer.cpp values.cpp wire.cpp
+        cursor.cpp login.cpp parameters.cpp selects.cpp server.cpp session.cpp session_settings.cpp settings.cpp
+        socket_channel.cpp catalog/system_tables.cpp table_reader.cpp transaction_block.cpp value_writer.cpp values.cpp wire.cpp
     DEPENDS fs_server_views
     PRIVATE_DEPENDS cppzmq fs_engine_env_zmq PkgConfig::SSL PkgConfig::CRYPTO PkgConfig::SODIUM
         PkgConfig::MICROHTTPD)

@@ -12,7 +12,7 @@ struct ChangeContext {
     QueryMemory& memory;
     const Settings& settings;
     const MayWait& mayWait;
-    bool isInTransaction = false;
+    bool isInTransaction = false;  // after BEGIN
     std::function<void(const std::string&)> notice = {};
 };
 
@@ -36,7 +36,9 @@ public:
     // A place in the transaction; 0 is its beginning.
     virtual std::size_t mark() const = 0;
     virtual void rollBack(std::size_t mark) = 0;
-    // Ends the transaction. kStale: another session was faster, and nothing has changed.
+    // Until this call, all pushed tables are read as of the moment of the first read.
+    virtual void releaseMoment() = 0;
+    // Call rollBack(0) afterwards. kStale: another session was faster, and nothing has changed.
     virtual Status commit(const MayWait& mayWait) = 0;
 };
 

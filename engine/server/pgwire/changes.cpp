@@ -1,9 +1,14 @@
 #include "engine/server/pgwire/changes.h"
 
 #include "engine/common/base/letter_case.h"
-#include "engine/query/pipeline/sql_state.h"
 
 namespace foreshard::pg {
+namespace {
+
+// A longer batch fails after a conflict.
+constexpr std::size_t kRepeatedBytesMax = 16U << 20U;
+
+}  // namespace
 
 bool Changes::handles(const Tokens& statement)
 {
@@ -33,18 +38,16 @@ Status Changes::checkAllowed(const std::string& verb, const Settings& settings) 
 // A statement that has lost a race runs again on the newer rows.
 Status Changes::runAlone(const std::function<Status()>& change, const ChangeContext& context)
 {
-    if (context.isInTransaction) return change();
     while (true) {
         Status status = change();
         if (status.ok()) status = session_->commit(context.mayWait);
-        session_->rollBack(0);
-        tables_.endTransaction();
+        endTransaction();
         if (status.ok() || status.error().code != Errc::kStale) return status;
         FS_TRY_STATUS(context.mayWait());
     }
 }
 
-Result<std::string> Changes::run(const Tokens& statement, const ChangeContext& context)
+Result<std::string> Changes::run(const Tokens& statement, bool isLast, const ChangeContext& context)
 {
     FS_TRY_STATUS(checkAllowed(statement[0].text, context.settings));
     std::string tag;
@@ -52,11 +55,17 @@ Result<std::string> Changes::run(const Tokens& statement, const ChangeContext& c
         FS_TRY(tag, session_->change(statement, context));
         return {};
     };
-    FS_TRY_STATUS(runAlone(change, context));
+    const bool isAlone = isLast && !context.isInTransaction && mark() == 0;
+    FS_TRY_STATUS(isAlone ? runAlone(change, context) : change());
+    if (isAlone) return tag;
+    for (const Token& token : statement)
+        batchBytes_ += sizeof(Token) + token.text.size() + token.sql.size();
+    isRepeatable_ = isRepeatable_ && !context.isInTransaction && batchBytes_ <= kRepeatedBytesMax;
+    if (isRepeatable_) batch_.push_back({statement, tag});
     return tag;
 }
 
-Result<std::uint64_t> Changes::push(const RowInput& input, BytesView data,
+Result<std::uint64_t> Changes::push(const RowInput& input, BytesView data, bool isLast,
                                     const ChangeContext& context)
 {
     FS_TRY_STATUS(checkAllowed("COPY", context.settings));
@@ -65,40 +74,49 @@ Result<std::uint64_t> Changes::push(const RowInput& input, BytesView data,
         FS_TRY(rows, session_->push(input, data, context));
         return {};
     };
-    FS_TRY_STATUS(runAlone(change, context));
+    const bool isAlone = isLast && !context.isInTransaction && mark() == 0;
+    FS_TRY_STATUS(isAlone ? runAlone(change, context) : change());
+    noteOtherStatement();
     return rows;
 }
 
-Status Changes::useSavepoint(const Tokens& statement)
+void Changes::rollBack(std::size_t mark)
 {
-    constexpr std::size_t kSavepointsMax = 10'000;
-    if (!isOperator_ || session_ == nullptr) return {};
-    const std::string name = objectName(tokenAt(statement, statement.size() - 2));
-    if (statement[0].is("savepoint")) {
-        if (savepoints_.size() == kSavepointsMax)
-            return Error{Errc::kBusy, "the transaction has too many savepoints: release some"};
-        savepoints_.emplace_back(name, session_->mark());
-        return {};
-    }
-    const auto found = std::find_if(savepoints_.rbegin(), savepoints_.rend(),
-                                    [&name](const auto& one) { return one.first == name; });
-    if (found == savepoints_.rend())
-        return sql::withState(
-            sql::SqlState::kUndefinedSavepoint,
-            Error{Errc::kInvalid, "there is no savepoint \"" + name + "\": correct the name"});
-    const bool releases = statement[0].is("release");
-    if (!releases) session_->rollBack(found->second);
-    savepoints_.erase(found.base() - (releases ? 1 : 0), savepoints_.end());
-    return {};
+    if (session_ != nullptr) session_->rollBack(mark);
 }
 
-Status Changes::endTransaction(bool commits, const MayWait& mayWait)
+Result<bool> Changes::repeatBatch(const ChangeContext& context)
 {
-    savepoints_.clear();
-    if (session_ == nullptr) return {};
-    Status status = commits ? session_->commit(mayWait) : Status{};
     session_->rollBack(0);
-    return status;
+    for (const Answered& one : batch_) {
+        FS_TRY(const std::string tag, session_->change(one.statement, context));
+        if (tag != one.tag) return false;
+    }
+    return true;
+}
+
+Status Changes::commit(const ChangeContext& context)
+{
+    if (mark() == 0) return {};
+    const bool mayRepeat =
+        isRepeatable_ && !context.isInTransaction && !context.settings.readsRepeatably();
+    while (true) {
+        Status status = session_->commit(context.mayWait);
+        if (status.ok() || status.error().code != Errc::kStale || !mayRepeat) return status;
+        FS_TRY_STATUS(context.mayWait());
+        FS_TRY(const bool isSame, repeatBatch(context));
+        if (!isSame) return status;
+    }
+}
+
+void Changes::endTransaction()
+{
+    rollBack(0);
+    if (session_ != nullptr) session_->releaseMoment();
+    tables_.endTransaction();
+    batch_.clear();
+    batchBytes_ = 0;
+    isRepeatable_ = true;
 }
 
 }  // namespace foreshard::pg

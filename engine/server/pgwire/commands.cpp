@@ -25,33 +25,6 @@ std::string joinedWords(const Tokens& words, std::size_t first, std::size_t end 
     return text;
 }
 
-std::string joinedNames(const Tokens& words, std::size_t first)
-{
-    std::vector<std::string> names;
-    for (const Token& word : statementOf(words, first))
-        if (word.kind != Token::Kind::kEnd && !word.is(","))
-            names.push_back(
-                quotedName(word.kind == Token::Kind::kString ? word.text : objectName(word)));
-    return sql::planner::listText(names);
-}
-
-// Empty if the statement names none.
-std::string isolationLevelIn(const Tokens& words)
-{
-    const std::size_t level = findWord(words, 0, {"level"});
-    std::string name = lowerCase(tokenAt(words, level + 1).text);
-    if (name.empty() || name == "serializable") return name;
-    return name + ' ' + lowerCase(tokenAt(words, level + 2).text);
-}
-
-// For READ ONLY or READ WRITE in the statement. Other logins than an operator's only ever read.
-Status setAccessMode(const Tokens& words, const std::string& setting, Settings& settings)
-{
-    const bool onlyReads = mentions(words, "only");
-    if (!settings.mayWrite() || (!onlyReads && !mentions(words, "write"))) return {};
-    return settings.set(setting, onlyReads ? "on" : "off");
-}
-
 // Without an enclosing DECLARE, EXPLAIN or COPY.
 Tokens queryWithin(const Tokens& words)
 {
@@ -77,14 +50,16 @@ Error refusalOf(const Token& verb)
 
 Commands::Commands(Context context, const Settings& settings)
     : context_(std::move(context)),
-      initial_(settings),
       settings_(settings),
       catalog_(context_.store, context_.changes),
-      tables_(context_.store, settings_, context_.memory, context_.mayContinue),
-      selects_({context_.store, catalog_, settings_, tables_, context_.mayContinue,
+      tables_(context_.store, settings_.current(), context_.memory, context_.mayContinue),
+      selects_({context_.store, catalog_, settings_.current(), tables_, context_.mayContinue,
                 context_.memory.bytesMax / kLagShare,
-                [this](const Tokens& words) { return set(words); }}),
-      changes_(context_.changes, context_.isOperator, tables_)
+                [this](const Tokens& words) { return block_.set(words); }}),
+      changes_(context_.changes, context_.isOperator, tables_),
+      block_(settings_, changes_, tables_, [this] {
+          std::erase_if(portals_, [](const auto& entry) { return !entry.second->isHeld; });
+      })
 {
 }
 
@@ -96,11 +71,14 @@ bool Commands::returnsRows(const Tokens& statement)
 Status Commands::run(Portal& portal, bool withRows)
 {
     if (portal.tokens.size() == 1) return {};
-    if (transaction_ == Transaction::kFailed
+    if (transaction() == TransactionBlock::State::kFailed
         && !isAnyOf(portal.tokens[0], {"rollback", "abort", "commit", "end"}))
         return Error{Errc::kStale, "the transaction is aborted: a statement failed: send ROLLBACK"};
     if (portal.hasRun) return {};
-    FS_TRY_STATUS(dispatch(portal, withRows));
+    if (!Changes::handles(portal.tokens) && withRows) changes_.noteOtherStatement();
+    const Status status = dispatch(portal, withRows);
+    endStatement();
+    FS_TRY_STATUS(status);
     portal.hasRun = true;
     if (changes_.session() != nullptr)
         std::ranges::move(changes_.session()->takeNotices(), std::back_inserter(portal.notices));
@@ -114,46 +92,30 @@ Status Commands::dispatch(Portal& portal, bool withRows)
     portal.tag = "SELECT ";
     if (Selects::handles(words)) return selects_.open(words, portal.rows, withRows);
     portal.tag = upperCase(verb.text) + (isAnyOf(verb, {"declare", "close"}) ? " CURSOR" : "");
-    if (isAnyOf(verb, {"begin", "start", "commit", "end", "rollback", "abort"}))
-        return changeTransaction(portal);
-    if (isAnyOf(verb, {"savepoint", "release"})) return changes_.useSavepoint(words);
+    if (TransactionBlock::handles(words)) {
+        FS_TRY(portal.tag, block_.run(words, changeContext(&portal)));
+        return {};
+    }
     if (verb.is("unlisten")) return {};
     if (Changes::handles(words)) {
-        FS_TRY(portal.tag, changes_.run(words, changeContext(&portal)));
+        FS_TRY(portal.tag, changes_.run(words, portal.isLast, changeContext(&portal)));
         return {};
     }
     if (changes_.shows(words)) return changes_.session()->show(words, changeContext(), portal.rows);
-    if (isAnyOf(verb, {"set", "reset"})) return set(words);
+    if (isAnyOf(verb, {"set", "reset"})) return block_.set(words);
     if (verb.is("show")) return show(portal);
     if (verb.is("declare")) return declare(words);
     if (verb.is("fetch")) return fetch(portal, withRows);
     if (verb.is("copy")) return copy(portal);
     if (verb.is("lock")) return selects_.lock(words);
     if (!isAnyOf(verb, {"close", "deallocate", "discard"})) return refusalOf(verb);
-    discard(portal);
-    return {};
+    return discard(portal);
 }
 
-Status Commands::changeTransaction(Portal& portal)
+void Commands::endStatement() const
 {
-    const Tokens& words = portal.tokens;
-    if (isAnyOf(words[0], {"begin", "start"})) {
-        // An earlier statement of the same message is not part of the transaction.
-        if (transaction_ == Transaction::kIdle) tables_.endTransaction();
-        FS_TRY_STATUS(setIsolation(isolationLevelIn(words)));
-        FS_TRY_STATUS(setAccessMode(words, "transaction_read_only", settings_));
-        portal.tag = "BEGIN";
-        transaction_ = Transaction::kOpen;
-        return {};
-    }
-    const bool commits = isAnyOf(words[0], {"commit", "end"});
-    portal.tag = commits && transaction_ != Transaction::kFailed ? "COMMIT" : "ROLLBACK";
-    const bool toSavepoint = mentions(words, "to") && transaction_ != Transaction::kIdle;
-    if (toSavepoint) FS_TRY_STATUS(changes_.useSavepoint(words));
-    transaction_ = toSavepoint ? Transaction::kOpen : Transaction::kIdle;
-    sync();
-    return toSavepoint ? Status{}
-                       : changes_.endTransaction(portal.tag == "COMMIT", context_.mayContinue);
+    if (changes_.session() != nullptr && !settings().readsRepeatably())
+        changes_.session()->releaseMoment();
 }
 
 ChangeContext Commands::changeContext(Portal* portal)
@@ -163,84 +125,17 @@ ChangeContext Commands::changeContext(Portal* portal)
     };
     return {selects_,
             context_.memory,
-            settings_,
+            settings(),
             context_.mayContinue,
-            transaction_ != Transaction::kIdle,
+            transaction() != TransactionBlock::State::kIdle,
             notice};
 }
 
-Result<std::uint64_t> Commands::push(const RowInput& input, BytesView data)
+Result<std::uint64_t> Commands::push(const RowInput& input, BytesView data, bool isLast)
 {
-    return changes_.push(input, data, changeContext());
-}
-
-void Commands::noteError()
-{
-    if (transaction_ == Transaction::kOpen) transaction_ = Transaction::kFailed;
-}
-
-void Commands::sync()
-{
-    if (transaction_ != Transaction::kIdle) return;
-    std::erase_if(portals_, [](const auto& entry) { return !entry.second->isHeld; });
-    if (afterTransaction_) settings_ = *afterTransaction_;
-    afterTransaction_.reset();
-    settings_.endTransaction();
-    tables_.endTransaction();
-}
-
-Status Commands::setIsolation(const std::string& level)
-{
-    if (level.empty()) return {};
-    Settings changed = settings_;
-    FS_TRY_STATUS(changed.set("transaction_isolation", level));
-    if (tables_.hasRead() && changed.readsRepeatably() != settings_.readsRepeatably())
-        return Error{Errc::kUnsupported,
-                     "the isolation level cannot change: the transaction has read rows: set the "
-                     "level before the first query"};
-    settings_ = std::move(changed);
-    return {};
-}
-
-Status Commands::set(const Tokens& words)
-{
-    const std::size_t first = isAnyOf(words[1], {"session", "local"}) ? 2 : 1;
-    const std::string level = settings_.values().at("transaction_isolation");
-    if (words[first].is("transaction")) {
-        FS_TRY_STATUS(setAccessMode(words, "transaction_read_only", settings_));
-        return setIsolation(isolationLevelIn(words));
-    }
-    if (words[first].is("characteristics")) {
-        FS_TRY_STATUS(setAccessMode(words, "default_transaction_read_only", settings_));
-        const std::string wanted = isolationLevelIn(words);
-        if (wanted.empty()) return {};
-        if (afterTransaction_)
-            FS_TRY_STATUS(afterTransaction_->set("default_transaction_isolation", wanted));
-        return settings_.set("default_transaction_isolation", wanted);
-    }
-    if (words[0].is("reset") && words[1].is("all")) {
-        settings_ = initial_;
-        return settings_.set("transaction_isolation", level);
-    }
-    const bool isZone = words[first].is("time");
-    const bool isEncoding = words[first].is("names");
-    const std::size_t sign = isEncoding ? first
-                             : isZone   ? first + 1
-                                        : findWord(words, first, {"=", "to"});
-    if (words[0].is("set") && sign + 2 >= words.size())
-        return refusedAt(words[0].at, "this form of SET", "write SET name = value");
-    const std::string name = isEncoding ? "client_encoding"
-                             : isZone   ? "timezone"
-                                        : lowerCase(joinedWords(words, first, sign));
-    std::string value =
-        name == "search_path" ? joinedNames(words, sign + 1) : joinedWords(words, sign + 1);
-    if (words[0].is("reset") || isAnyOf(lastWord(words), {"default", "local"}))
-        value = initial_.values().contains(name) ? initial_.values().at(name) : "";
-    if (name == "transaction_isolation") return setIsolation(value);
-    if (words[1].is("local") && !afterTransaction_) afterTransaction_ = settings_;
-    if (!words[1].is("local") && afterTransaction_)
-        FS_TRY_STATUS(afterTransaction_->set(name, value));
-    return settings_.set(name, value);
+    Result<std::uint64_t> rows = changes_.push(input, data, isLast, changeContext());
+    endStatement();
+    return rows;
 }
 
 Status Commands::show(Portal& portal) const
@@ -251,7 +146,7 @@ Status Commands::show(Portal& portal) const
     sql::Fields columns = {{name, text}};
     if (name == "all") columns = {{"name", text}, {"setting", text}};
     TextRows rows;
-    for (const auto& [setting, value] : settings_.values()) {
+    for (const auto& [setting, value] : settings().values()) {
         if (name == "all")
             rows.push_back({setting, value});
         else if (name == setting)
@@ -302,7 +197,7 @@ Status Commands::copy(Portal& portal)
 {
     const Tokens& words = portal.tokens;
     if (!words[findWord(words, 0, {"to"})].is("to")) {
-        FS_TRY_STATUS(changes_.checkAllowed(words[0].text, settings_));
+        FS_TRY_STATUS(changes_.checkAllowed(words[0].text, settings()));
         FS_TRY(portal.input, readCopyFromStatement(words));
         FS_TRY(sql::Fields columns, changes_.session()->columnsOf(*portal.input, changeContext()));
         return portal.rows.setRows(std::move(columns), {});
@@ -314,19 +209,25 @@ Status Commands::copy(Portal& portal)
     return selects_.open(statement.query, portal.rows, true);
 }
 
-void Commands::discard(Portal& portal)
+Status Commands::discard(Portal& portal)
 {
     const Token& verb = portal.tokens[0];
     if (!lastWord(portal.tokens).is("all")) {
         if (!verb.is("discard")) close(verb.is("close"), objectName(lastWord(portal.tokens)));
-        return;
+        return {};
     }
     portal.tag += " ALL";
-    if (verb.is("discard")) settings_ = initial_;
+    if (verb.is("discard") && transaction() != TransactionBlock::State::kIdle)
+        return sql::withState(
+            sql::SqlState::kActiveTransaction,
+            Error{Errc::kInvalid, "DISCARD ALL cannot run inside a transaction block"}.withAdvice(
+                "send COMMIT or ROLLBACK first"));
+    if (verb.is("discard")) FS_TRY_STATUS(settings_.resetAll());
     if (!verb.is("deallocate")) portals_.clear();
-    if (verb.is("close")) return;
+    if (verb.is("close")) return {};
     statements_.clear();
     statementBytes_ = 0;
+    return {};
 }
 
 Status Commands::addStatement(const std::string& name, Prepared statement)
@@ -334,7 +235,7 @@ Status Commands::addStatement(const std::string& name, Prepared statement)
     const Tokens& words = statement.tokens;
     FS_TRY_STATUS(addParameters(words, statement.parameters));
     if (!std::ranges::all_of(statement.parameters, &Parameter::isDeclared)) {
-        const bool isChange = Changes::handles(words) && changes_.checkAllowed({}, settings_).ok();
+        const bool isChange = Changes::handles(words) && changes_.checkAllowed({}, settings()).ok();
         FS_TRY(const Tokens query,
                isChange ? changes_.session()->queryOf(words, changeContext()) : queryWithin(words));
         FS_TRY_STATUS(selects_.inferParameters(query, statement.parameters));

@@ -4,6 +4,7 @@
 #include "engine/server/pgwire/copy_format.h"
 #include "engine/server/pgwire/parameters.h"
 #include "engine/server/pgwire/selects.h"
+#include "engine/server/pgwire/transaction_block.h"
 
 namespace foreshard::pg {
 
@@ -24,6 +25,7 @@ struct Portal {
     std::vector<bool> isBinary;        // none, one for all columns, or one for each
     Cursor rows;
     bool hasRun = false;
+    bool isLast = false;  // no statement follows in its implicit transaction
     bool isHeld = false;  // beyond its transaction
     std::optional<CopyFormat> copy;
     std::optional<RowInput> input;  // of COPY FROM, whose columns `rows` has
@@ -33,12 +35,6 @@ struct Portal {
 
 class Commands {
 public:
-    // The status in ReadyForQuery.
-    enum class Transaction : char {
-        kIdle = 'I',
-        kOpen = 'T',
-        kFailed = 'E'
-    };
     struct Context {
         ViewStore& store;
         QueryMemory& memory;
@@ -53,11 +49,12 @@ public:
     static bool returnsRows(const Tokens& statement);
     // Runs the statement, unless it has run. Without `withRows`, only finds its columns.
     Status run(Portal& portal, bool withRows = true);
-    // Stores the rows of COPY FROM or of an HTTP request, and returns their number.
-    Result<std::uint64_t> push(const RowInput& input, BytesView data);
-    void noteError();
-    // Closes the portals, unless a transaction is open.
-    void sync();
+    // Stores the rows of COPY FROM or of an HTTP request, and returns their number. `isLast` is as
+    // in Portal.
+    Result<std::uint64_t> push(const RowInput& input, BytesView data, bool isLast = true);
+    void noteError() { block_.noteError(); }
+    // Commits the statements so far and closes their portals, unless BEGIN has opened a block.
+    Status endImplicitTransaction() { return block_.endImplicit(changeContext()); }
 
     // Also infers the types of its parameters.
     Status addStatement(const std::string& name, Prepared statement);
@@ -66,30 +63,26 @@ public:
     Result<std::shared_ptr<Portal>> portalNamed(const std::string& name) const;
     void close(bool isPortal, const std::string& name);
 
-    const Settings& settings() const { return settings_; }
-    Transaction transaction() const { return transaction_; }
+    const Settings& settings() const { return settings_.current(); }
+    TransactionBlock::State transaction() const { return block_.state(); }
 
 private:
     Status dispatch(Portal& portal, bool withRows);
-    Status changeTransaction(Portal& portal);
     ChangeContext changeContext(Portal* portal = nullptr);
-    Status set(const Tokens& words);
-    Status setIsolation(const std::string& level);
+    void endStatement() const;
     Status show(Portal& portal) const;
     Status declare(const Tokens& words);
     Status fetch(Portal& portal, bool withRows) const;
     Status copy(Portal& portal);
-    void discard(Portal& portal);
+    Status discard(Portal& portal);
 
     Context context_;
-    const Settings initial_;
-    Settings settings_;
-    std::optional<Settings> afterTransaction_;  // once SET LOCAL has changed settings_
+    SessionSettings settings_;
     CatalogSource catalog_;
     TableReader tables_;
     Selects selects_;
     Changes changes_;
-    Transaction transaction_ = Transaction::kIdle;
+    TransactionBlock block_;
     std::map<std::string, std::shared_ptr<Prepared>> statements_;
     std::size_t statementBytes_ = 0;
     std::map<std::string, std::shared_ptr<Portal>> portals_;

@@ -157,7 +157,7 @@ public:
         std::atomic<bool> isCancelled{false};
         FS_TRY_STATUS(
             runSession({channel, wire, *changes, memory_, isCancelled,
-                        std::chrono::seconds(options_.timeoutSeconds), changes.get(), true},
+                        std::chrono::seconds(options_.timeoutSeconds), changes.get(), true, true},
                        settings));
         return wire.flush();
     }

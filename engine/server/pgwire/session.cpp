@@ -119,8 +119,9 @@ public:
                 wire_.sendError("ERROR", sqlStateOf(error), error,
                                 characterAt(text_, error.position), encoding());
                 commands_.noteError();
+                mayHaveNewSettings_ = true;
             }
-            skips = !status.ok() && packet.type != 'Q';
+            skips = !status.ok() && packet.type != 'Q' && packet.type != 'S';
             if (packet.type == 'Q' || packet.type == 'S') sendReady();
         }
     }
@@ -136,7 +137,7 @@ private:
 
     Status handle(char type, BodyReader body)
     {
-        if (type == 'S') return {};
+        if (type == 'S') return commands_.endImplicitTransaction();
         if (type == 'H') return wire_.flush();
         if (type == 'Q') return query(body);
         if (type == 'P') return parse(body);
@@ -153,7 +154,20 @@ private:
         if (!isPortal) return describeStatement(name);
         FS_TRY(const auto portal, commands_.portalNamed(name));
         if (portal->origin) text_ = portal->origin->text;
-        return type == 'D' ? describe(*portal, true) : execute(*portal, rowsMax);
+        if (type == 'D') return describe(*portal, true);
+        if (Changes::handles(portal->tokens)) {
+            FS_TRY(portal->isLast, isBeforeSync());
+        }
+        return execute(*portal, rowsMax);
+    }
+
+    // A client waits for an answer only after it has sent Sync or Flush.
+    Result<bool> isBeforeSync()
+    {
+        if (commands_.transaction() != TransactionBlock::State::kIdle) return false;
+        FS_TRY(const char next, wire_.nextType());
+        startedAt_ = SteadyClock::now();
+        return next == 'S';
     }
 
     Status mayContinue(bool isTimed)
@@ -173,7 +187,6 @@ private:
 
     void sendReady()
     {
-        commands_.sync();
         if (std::exchange(mayHaveNewSettings_, false)) {
             for (const auto& [name, value] : commands_.settings().reported()) {
                 if (reported_.contains(name) && reported_[name] == value) continue;
@@ -193,6 +206,7 @@ private:
         for (Tokens& statement : statements) {
             FS_TRY(Tokens tokens, withParameters(std::move(statement), {}));
             Portal portal(context_.memory, std::move(tokens));
+            portal.isLast = context_.isScript || &statement == &statements.back();
             startedAt_ = SteadyClock::now();
             if (Commands::returnsRows(portal.tokens)) FS_TRY_STATUS(describe(portal, true));
             FS_TRY_STATUS(execute(portal, 0));
@@ -307,6 +321,8 @@ private:
         if (portal.copy && portal.copy->isBinary)
             wire_.send('d', std::exchange(copyPrefix_, {}).append(kBinaryCopyEnd));
         if (portal.copy) wire_.send('c');
+        // The last statement of a message is complete only when the message is committed.
+        if (portal.isLast) FS_TRY_STATUS(commands_.endImplicitTransaction());
         const std::string& tag = portal.tag;
         if (count == rowsMax || portal.rows.isSubscription())
             wire_.send('s');
@@ -338,7 +354,9 @@ private:
             FS_TRY(data, encoding().decoded(data));
         }
         startedAt_ = SteadyClock::now();
-        FS_TRY(const std::uint64_t count, commands_.push(input, data));
+        FS_TRY(const bool isLast, portal.origin ? isBeforeSync() : portal.isLast);
+        FS_TRY(const std::uint64_t count, commands_.push(input, data, isLast));
+        if (isLast) FS_TRY_STATUS(commands_.endImplicitTransaction());
         wire_.send('C', terminated("COPY " + std::to_string(count)));
         return {};
     }

@@ -16,6 +16,7 @@ struct SessionContext {
     Nanos timeout;                     // of a statement
     ChangeSession* changes = nullptr;  // the same object as `store`; null without a catalog
     bool isOperator = false;
+    bool isScript = false;  // as in psql, each statement outside BEGIN commits alone
 };
 
 // Blocks until the client leaves. An error ends the connection.

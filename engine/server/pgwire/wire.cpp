@@ -72,6 +72,12 @@ Result<Wire::Packet> Wire::receive(std::size_t bytesMax, bool hasType)
     return Packet{type, BytesView(in_).substr(used_ - (size - 4), size - 4)};
 }
 
+Result<char> Wire::nextType()
+{
+    FS_TRY_STATUS(fill(1));
+    return in_[used_];
+}
+
 Status Wire::negotiate(bool usesTls)
 {
     // Such bytes would later pass for encrypted ones.

@@ -58,6 +58,8 @@ public:
 
     // Flushes before it waits. A startup packet has no type.
     Result<Packet> receive(std::size_t bytesMax, bool hasType = true);
+    // The type of the packet that receive() returns next. Waits like it, and ends the last body.
+    Result<char> nextType();
     // Answers a request for encryption.
     Status negotiate(bool usesTls);
     void send(char type, BytesView body = {});

@@ -1,11 +1,14 @@
 #include "engine/server/tables/table_stream.h"
 
-#include "engine/common/env/real/system_random.h"
+#include "engine/common/base/error_reason.h"
 #include "engine/common/model/job/sql_lexer.h"
 #include "engine/connectors/broker/logs/jetstream_log.h"
 #include "engine/connectors/broker/logs/log_creation.h"
 #include "engine/connectors/broker/nats/shared_nats.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/query/sql/tokens.h"
+#include "engine/server/tables/commit_log.h"
+#include "engine/server/tables/stream_files.h"
 
 namespace foreshard {
 namespace {
@@ -14,20 +17,42 @@ constexpr char kTableStreamOwner[] = "table";
 constexpr std::size_t kTableReadBytes = 1U << 20U;
 constexpr Nanos kTableReadWait = 200ms;
 constexpr Nanos kTableReaderKept = 5s;
+// Only the newest is read.
+constexpr std::int64_t kKeptCommitRecords = 100;
+// What the broker adds to a message: its header, and in the store also its subject and checksum.
+constexpr std::size_t kHeaderBytesMax = 64;
+constexpr std::size_t kStoredOverheadBytes = 140;
+// A smaller write wastes little if the broker refuses its end.
+constexpr std::size_t kUncheckedWriteBytes = 32U << 10U;
 
 jetstream::StreamSpec tableStreamOf(const BrokerAddress& address, std::uint64_t id)
 {
     return logStreamOf(address, kTableStreamOwner, std::to_string(id));
 }
 
+Error brokerIsFull(const std::string& cause)
+{
+    return sql::withState(sql::SqlState::kDiskFull,
+                          Error{Errc::kNoSpace, "the broker is full: " + cause}.withAdvice(
+                              "raise its storage limit, free space, or drop a table"));
+}
+
+Error exceedsLimit(const std::string& limit, std::int64_t bytes)
+{
+    return Error{Errc::kBusy,
+                 "a row exceeds the broker's " + limit + " of " + std::to_string(bytes) + " bytes"}
+        .withAdvice("raise " + limit + " to at least 256KB, or shorten the row");
+}
+
 class JetStreamTable final : public TableStream {
 public:
     JetStreamTable(std::shared_ptr<SharedNats> nats, std::shared_ptr<BrokerLogs> logs,
-                   std::uint64_t id)
+                   std::string name, const std::string& brokerStore)
         : nats_(std::move(nats)),
           logs_(std::move(logs)),
-          name_(std::to_string(id)),
-          spec_(tableStreamOf(nats_->address(), id))
+          name_(std::move(name)),
+          spec_(logStreamOf(nats_->address(), kTableStreamOwner, name_)),
+          files_(brokerStore, spec_.name)
     {
     }
 
@@ -36,8 +61,13 @@ public:
         FS_TRY_STATUS(connect());
         jetstream::StreamSpec spec = spec_;
         spec.subjects += ".*";
+        if (name_ == kCommitLogName) spec.keepNewest = kKeptCommitRecords;
         ElectionWatch elections;
-        return createLogStream(nats_->address(), link_->jetStream(), spec, elections);
+        const Status created =
+            createLogStream(nats_->address(), link_->jetStream(), spec, elections);
+        if (created.ok()) return sync();
+        const bool isRefused = created.error().reason == ErrorReason::kBrokerRefused;
+        return isRefused ? created.error().withCode(Errc::kBusy) : created;
     }
 
     Result<std::uint64_t> end() override
@@ -49,7 +79,10 @@ public:
         }
         FS_TRY(const LogExtent extent, log_->extent());
         if (extent.first == 0) return extent.end;
-        return Error{Errc::kCorrupt, "stream " + spec_.name + " has lost its first messages"};
+        return sql::withState(
+            sql::SqlState::kDataCorrupted,
+            Error{Errc::kGap, "stream " + spec_.name + " has lost its first messages"}.withAdvice(
+                "drop the table, and restore it from a backup"));
     }
 
     Result<std::vector<LogMessage>> read(std::uint64_t from) override
@@ -71,14 +104,45 @@ public:
     {
         FS_TRY_STATUS(connect());
         NatsMessage message;
-        jsErrCode code{};
-        const natsStatus status =
-            js_GetLastMsg(Into(message), link_->jetStream(), spec_.name.c_str(),
-                          subjectOf(key).c_str(), nullptr, &code);
-        if (code == JSNoMessageFoundErr) return LogMessage();
-        FS_TRY_STATUS(check(status));
+        FS_TRY_STATUS(
+            check(jetstream::lastMessage(message, link_->jetStream(), spec_.name, subjectOf(key))));
+        link_->succeeded();
+        if (!message) return LogMessage();
         return LogMessage{natsMsg_GetSequence(message.get()) - 1,
                           Bytes(jetstream::payloadOf(message))};
+    }
+
+    Status checkRoom(std::span<const Bytes> messages, std::size_t extraBytes) override
+    {
+        FS_TRY_STATUS(connect());
+        std::uint64_t needed = 0;
+        std::size_t largest = 0;
+        for (const Bytes& message : messages) {
+            needed += message.size() + extraBytes + kStoredOverheadBytes;
+            largest = std::max(largest, message.size() + extraBytes + kHeaderBytesMax);
+        }
+        const std::int64_t payloadMax = natsConnection_GetMaxPayload(link_->connection());
+        if (payloadMax > 0 && std::cmp_greater(largest, payloadMax))
+            return exceedsLimit("max_payload", payloadMax);
+        if (needed <= kUncheckedWriteBytes) return {};
+        JetStreamInfo info;
+        FS_TRY_STATUS(check(leaderStreamInfo(info, link_->jetStream(), spec_.name)));
+        const jsStreamConfig& config = *info->Config;
+        const std::string need = "the write needs about " + std::to_string(needed) + " bytes, and ";
+        if (config.MaxBytes > 0 && std::cmp_greater(info->State.Bytes + needed, config.MaxBytes))
+            return brokerIsFull(need + "stream " + spec_.name + " has used "
+                                + std::to_string(info->State.Bytes) + " of its max_bytes of "
+                                + std::to_string(config.MaxBytes));
+        return {};
+    }
+
+    Status sync() override
+    {
+        const Status synced = files_.sync();
+        if (synced.ok()) return {};
+        return sql::withState(
+            sql::SqlState::kIoError,
+            synced.error().withCode(Errc::kReadOnly).during("sync the private broker"));
     }
 
     Result<std::size_t> append(std::uint64_t end, std::span<const Bytes> messages,
@@ -92,11 +156,8 @@ public:
             FS_TRY_STATUS(
                 check(natsMsg_Create(Into(message), subjectOf(key).c_str(), to.c_str(),
                                      messages[i].data(), static_cast<int>(messages[i].size()))));
-            // A sequence would also match after a message of another writer.
-            FS_TRY_STATUS(i == 0 ? setHeader(message, "Nats-Expected-Last-Sequence", end)
-                                 : setHeader(message, "Nats-Expected-Last-Msg-Id", first + i - 1));
-            if (i + 1 < messages.size())
-                FS_TRY_STATUS(setHeader(message, "Nats-Msg-Id", first + i));
+            // Replicas that have caught up disagree on a message id, but not on a sequence.
+            FS_TRY_STATUS(setHeader(message, "Nats-Expected-Last-Sequence", end + i));
             FS_TRY_STATUS(check(natsConnection_PublishMsg(link_->connection(), message.get())));
         }
         return awaitReplies(first, end, messages.size());
@@ -131,12 +192,22 @@ private:
     }
     Status check(natsStatus status)
     {
+        if (status == NATS_MAX_PAYLOAD)
+            return exceedsLimit("max_payload", natsConnection_GetMaxPayload(link_->connection()));
         return status == NATS_OK ? Status{} : failed(natsReason(status));
+    }
+
+    Error refusalIn(const NatsMessage& reply, std::uint64_t code)
+    {
+        const std::string cause = "stream " + spec_.name + ": " + jetstream::refusalOf(reply);
+        if (jetstream::isFull(reply)) return brokerIsFull(cause);
+        if (code != JSStreamMessageExceedsMaximumErr) return failed(jetstream::refusalOf(reply));
+        return Error{Errc::kBusy, cause}.withAdvice("raise the stream's max_msg_size");
     }
 
     Result<std::size_t> awaitReplies(std::uint64_t first, std::uint64_t end, std::size_t count)
     {
-        std::size_t stored = 0;
+        std::size_t stored = count;
         for (std::size_t answered = 0; answered < count;) {
             NatsMessage reply;
             FS_TRY_STATUS(check(replies_->next(reply, kNatsPatience)));
@@ -145,10 +216,9 @@ private:
             ++answered;
             const std::uint64_t code =
                 jetstream::leadingNumber(jetstream::memberOf(reply, "error.err_code"));
-            if (jetstream::acknowledgedSequence(reply) == end + i + 1)
-                stored = std::max<std::size_t>(stored, i + 1);
-            else if (code != JSStreamWrongLastSequenceErr && code != JSStreamWrongLastMsgIDErr)
-                return failed(jetstream::refusalOf(reply));
+            if (jetstream::acknowledgedSequence(reply) == end + i + 1) continue;
+            if (code != JSStreamWrongLastSequenceErr) return refusalIn(reply, code);
+            stored = std::min<std::size_t>(stored, i);
         }
         link_->succeeded();
         return stored;
@@ -160,15 +230,17 @@ private:
     std::unique_ptr<BrokerLog> log_ = logs_->open(name_);
     std::optional<NatsLink::Clock::time_point> readAt_;  // with log_
     jetstream::StreamSpec spec_;
+    StreamFiles files_;
     std::shared_ptr<NatsLink> link_;
     std::optional<NatsMailbox> replies_;
-    std::uint64_t requests_ = SystemRandom().next() >> 1U;  // also the ids of the messages
+    std::uint64_t requests_ = 1;
 };
 
 class JetStreamTables final : public TableStreams {
 public:
-    JetStreamTables(BrokerAddress written, const BrokerAddress& complete)
+    JetStreamTables(BrokerAddress written, const BrokerAddress& complete, std::string brokerStore)
         : written_(std::move(written)),
+          brokerStore_(std::move(brokerStore)),
           nats_(std::make_shared<SharedNats>(complete)),
           logs_(jetStreamLogs(complete, kTableStreamOwner))
     {
@@ -176,7 +248,12 @@ public:
 
     std::unique_ptr<TableStream> streamOf(std::uint64_t id) override
     {
-        return std::make_unique<JetStreamTable>(nats_, logs_, id);
+        return std::make_unique<JetStreamTable>(nats_, logs_, std::to_string(id), brokerStore_);
+    }
+
+    std::unique_ptr<TableStream> commitStream() override
+    {
+        return std::make_unique<JetStreamTable>(nats_, logs_, kCommitLogName, brokerStore_);
     }
 
     std::string sourceOptions(std::uint64_t id) const override
@@ -196,18 +273,26 @@ public:
     Status remove(std::uint64_t id) override
     {
         FS_TRY(const std::shared_ptr<NatsLink> link, nats_->link());
-        return jetstream::deleteStream(link->client(), tableStreamOf(written_, id).name);
+        FS_TRY_STATUS(jetstream::deleteStream(link->client(), tableStreamOf(written_, id).name));
+        CommitLog log(commitStream());
+        const MayWait always = [] { return Status{}; };
+        FS_TRY_STATUS(log.refresh(always));
+        FS_TRY_STATUS(
+            log.amend([id](CommitRecord& record) { return record.tables.erase(id) > 0; }, always));
+        return {};
     }
 
 private:
     BrokerAddress written_;  // without the lines of its settings file
+    std::string brokerStore_;
     std::shared_ptr<SharedNats> nats_;
     std::shared_ptr<BrokerLogs> logs_;
 };
 
 }  // namespace
 
-Result<std::shared_ptr<TableStreams>> TableStreams::open(const std::string& replica)
+Result<std::shared_ptr<TableStreams>> TableStreams::open(const std::string& replica,
+                                                         const std::string& brokerStore)
 {
     const Error otherBroker =
         Error{Errc::kUnsupported, "a table without a connector needs a cluster on JetStream"}
@@ -216,7 +301,7 @@ Result<std::shared_ptr<TableStreams>> TableStreams::open(const std::string& repl
     if (!replica.starts_with("jetstream:")) return otherBroker;
     FS_TRY(const BrokerAddress written, parseInternalAddress(replica, otherBroker));
     FS_TRY(const BrokerAddress complete, withSettingsFile(written));
-    return {std::make_shared<JetStreamTables>(written, complete)};
+    return {std::make_shared<JetStreamTables>(written, complete, brokerStore)};
 }
 
 }  // namespace foreshard

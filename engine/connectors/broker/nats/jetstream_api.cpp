@@ -76,6 +76,15 @@ Status deleteStream(const NatsClient& client, const std::string& stream)
     return Error{Errc::kUnavailable, natsReason(status)}.during("delete the stream " + stream);
 }
 
+natsStatus lastMessage(NatsMessage& message, jsCtx* context, const std::string& stream,
+                       const std::string& subject)
+{
+    jsErrCode code{};
+    const natsStatus status =
+        js_GetLastMsg(Into(message), context, stream.c_str(), subject.c_str(), nullptr, &code);
+    return code == JSNoMessageFoundErr || code == JSStreamNotFoundErr ? NATS_OK : status;
+}
+
 std::optional<AccountLimits> askAccount(natsConnection* connection, std::int64_t replicas)
 {
     NatsMessage reply;

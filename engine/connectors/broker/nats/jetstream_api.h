@@ -29,6 +29,10 @@ Error creationError(const BrokerAddress& address, const std::string& stream, nat
 // Blocks. A missing stream is no error.
 Status deleteStream(const NatsClient& client, const std::string& stream);
 
+// The newest message on the subject. `message` stays null if there is none, or no such stream.
+natsStatus lastMessage(NatsMessage& message, jsCtx* context, const std::string& stream,
+                       const std::string& subject);
+
 // The account's limits and usage for streams with so many replicas; 0: no limit.
 struct AccountLimits {
     std::uint64_t bytesMax = 0;  // both sizes are divided by the replicas

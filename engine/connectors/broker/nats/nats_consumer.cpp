@@ -58,23 +58,6 @@ std::string_view headerOf(natsMsg* message, const char* name)
     return textOf(value);
 }
 
-std::vector<NatsDelivery> decided(std::vector<NatsDelivery> arrived,
-                                  WholeWrites<NatsDelivery>& writes)
-{
-    std::vector<NatsDelivery> out;
-    const auto take = [&out](NatsDelivery one, bool isWhole) {
-        out.emplace_back(std::move(one)).isAbandoned = !isWhole;
-    };
-    for (NatsDelivery& one : arrived) {
-        const natsMsg* const message = one.message.get();
-        const WriteMark mark = WriteMark::of(
-            {natsMsg_GetData(message), static_cast<std::size_t>(natsMsg_GetDataLength(message))});
-        const std::uint64_t position = one.sequence - 1;
-        writes.add(position, mark, std::move(one), take);
-    }
-    return out;
-}
-
 }  // namespace
 
 Error subjectNotInStream(const std::string& subject, const std::string& stream)
@@ -94,6 +77,8 @@ NatsConsumer::NatsConsumer(const NatsClient& client, Wanted wanted)
 Result<std::unique_ptr<NatsConsumer>> NatsConsumer::open(const NatsClient& client, Wanted wanted)
 {
     std::unique_ptr<NatsConsumer> consumer(new NatsConsumer(client, std::move(wanted)));
+    if (const Wanted& own = consumer->wanted_; own.wholeWrites)
+        FS_TRY_STATUS(consumer->commits_.emplace(client, own.stream).open(own.taken));
     FS_TRY(const JetStreamConsumerInfo info, consumer->findOrCreate());
     FS_TRY_STATUS(consumer->adopt(*info));
     const natsStatus status = consumer->inbox_.subscribe();
@@ -171,6 +156,14 @@ Status NatsConsumer::adopt(const jsConsumerInfo& info)
 
 Result<std::vector<NatsDelivery>> NatsConsumer::pull(Nanos patience)
 {
+    if (!commits_) return pullAll(patience);
+    FS_TRY(std::vector<NatsDelivery> arrived,
+           pullAll(std::min(patience, commits_->timeToAsk().value_or(patience))));
+    return commits_->decide(std::move(arrived));
+}
+
+Result<std::vector<NatsDelivery>> NatsConsumer::pullAll(Nanos patience)
+{
     std::vector<NatsDelivery> out;
     FS_TRY_STATUS(request());
     if (natsConnection_IsClosed(client_.connection.get())) return trouble("the connection is lost");
@@ -198,12 +191,13 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pull(Nanos patience)
         return wanted_.filtersHere
                && !subjectsOverlap(wanted_.subject, textOf(natsMsg_GetSubject(one.message.get())));
     });
-    return wanted_.wholeWrites ? decided(std::move(out), writes_) : std::move(out);
+    return out;
 }
 
 std::optional<std::uint64_t> NatsConsumer::firstPending() const
 {
-    return writes_.held().empty() ? std::nullopt : std::optional(writes_.held().front().sequence);
+    const std::optional<std::uint64_t> position = commits_ ? commits_->firstHeld() : std::nullopt;
+    return position ? std::optional(*position + 1) : std::nullopt;
 }
 
 void NatsConsumer::measurePace(const std::vector<NatsDelivery>& deliveries)

@@ -3,9 +3,9 @@
 // none is missed unnoticed. After an error it is of no more use: kUnavailable, a new one may do
 // better; kInvalid, it will not. On one thread; the client outlives it.
 #include "engine/connectors/broker/feed.h"
+#include "engine/connectors/broker/nats/commit_watch.h"
 #include "engine/connectors/broker/nats/nats_inbox.h"
 #include "engine/connectors/broker/pull_pace.h"
-#include "engine/connectors/broker/whole_writes.h"
 
 #include <deque>
 #include <memory>
@@ -14,15 +14,6 @@
 #include <vector>
 
 namespace foreshard {
-
-struct NatsDelivery {
-    NatsMessage message;
-    std::uint64_t sequence = 0;  // in the stream
-    std::uint64_t number = 0;    // of the consumer's deliveries
-    std::int64_t timeNanos = 0;
-    std::uint64_t pending = 0;  // messages that the consumer had left
-    bool isAbandoned = false;   // see WholeWrites
-};
 
 Error subjectNotInStream(const std::string& subject, const std::string& stream);
 
@@ -36,7 +27,8 @@ public:
         jsOptions* patience = nullptr;  // for open(); null: kNatsPatience
         bool filtersHere = false;       // the server delivers every subject
         Nanos readPeriod{0};            // see PullPace
-        bool wholeWrites = false;       // see WholeWrites
+        bool wholeWrites = false;       // see CommitWatch
+        std::uint64_t taken = 0;        // for CommitWatch::open()
     };
     static Result<std::unique_ptr<NatsConsumer>> open(const NatsClient& client, Wanted wanted);
     ~NatsConsumer();
@@ -45,8 +37,9 @@ public:
     std::uint64_t firstNew() const { return firstNew_; }
     // What has arrived; waits for the first.
     Result<std::vector<NatsDelivery>> pull(Nanos patience);
-    // The first sequence of an unfinished write, which pull() holds back.
+    // The first sequence of an undecided write, which pull() holds back.
     std::optional<std::uint64_t> firstPending() const;
+    TableSight tableSight() const { return commits_ ? commits_->sight() : TableSight(); }
     // Until pull() has to be called again for its next request. Nothing: a request is open.
     std::optional<Nanos> timeToRequest() const;
     // Asks the server. When all that it has was pulled: the sequence that it looks at next.
@@ -70,6 +63,7 @@ private:
     NatsConsumer(const NatsClient& client, Wanted wanted);
     Result<JetStreamConsumerInfo> findOrCreate() const;
     Status adopt(const jsConsumerInfo& info);
+    Result<std::vector<NatsDelivery>> pullAll(Nanos patience);
     Status request();
     void noteExpiry(const jsConsumerInfo& info);
     Status take(NatsMessage message, std::vector<NatsDelivery>& out);
@@ -93,7 +87,7 @@ private:
     bool isShortRequest_ = false;
     FeedClock::time_point answerDue_;
     std::deque<Receipt> receipts_;
-    WholeWrites<NatsDelivery> writes_;
+    std::optional<CommitWatch> commits_;
     struct {
         FeedClock::time_point since;  // unset without a backlog
         std::size_t messages = 0;

@@ -165,6 +165,7 @@ Status NatsReader::work(bool room, Nanos patience)
     if (auto other = replay_ ? replay_->replacement(next()) : nullptr) replay_ = std::move(other);
     if (room) {
         FS_TRY(const std::vector<NatsDelivery> deliveries, consumer().pull(patience));
+        out_.showTable(consumer().tableSight());
         FS_TRY_STATUS(take(deliveries));
         const bool silent = FeedClock::now() - std::max(deliveredAt_, lookedAt_) >= kFeedWait;
         if (deliveries.empty() && stopAt_ && silent) return look();
@@ -184,6 +185,7 @@ Status NatsReader::attach()
     NatsConsumer::Wanted wanted{id_.topic, subject_, {}, next(), outage_.election.options()};
     wanted.readPeriod = options_.periods.read;
     wanted.wholeWrites = options_.ranges.wholeWrites;
+    wanted.taken = std::max<std::uint64_t>(out_.partitions()[*index_].place.behindLast, 1) - 1;
     if (!options_.group.empty()) {
         NatsConsumer::Wanted named = wanted;
         named.durable = options_.group + (sharesStream() ? '-' + std::to_string(id_.number) : "");

@@ -4,6 +4,8 @@
 #include "engine/connectors/source/input_time.h"
 #include "engine/query/pipeline/stage_snapshots.h"
 
+#include <algorithm>
+
 namespace foreshard {
 
 void addCounts(const sql::Plan& plan, const CutBlock& block, StageProgress& progress)
@@ -25,6 +27,14 @@ void addCounts(const sql::Plan& plan, const CutBlock& block, StageProgress& prog
     }
 }
 
+bool readsOnlyPushedTables(const sql::Plan& plan)
+{
+    return !plan.sources.empty()
+           && std::ranges::all_of(plan.sources, [](const sql::SourceTable& table) {
+                  return table.options.contains("whole-writes");
+              });
+}
+
 TableMeter::TableMeter(const sql::Plan& plan, const StreamSchema& schema, const TimeRules& rules)
     : tables_(sql::tableSnapshots(plan))
 {
@@ -41,7 +51,7 @@ void TableMeter::settle(const StageProgress& progress, std::uint64_t needed, std
         return counts.accepted + counts.filtered + counts.rejected;
     };
     for (std::size_t i = 0; !unsettled_ && i < progress.tables.size(); ++i)
-        if (recordsOf(progress.tables[i]) != tables_.at(i).settled)
+        if (!hasSettledBlock_ || recordsOf(progress.tables[i]) != tables_.at(i).settled)
             unsettled_ = {progress.tables, progress.shards, needed};
     if (!unsettled_ || ended < unsettled_->round) return;
     for (const auto& [id, shard] : unsettled_->shards)
@@ -49,6 +59,7 @@ void TableMeter::settle(const StageProgress& progress, std::uint64_t needed, std
     for (std::size_t i = 0; i < unsettled_->counts.size(); ++i)
         tables_.at(i).settled = recordsOf(unsettled_->counts[i]);
     unsettled_.reset();
+    hasSettledBlock_ = true;
 }
 
 const std::vector<TableSnapshot>& TableMeter::measure(Instant now, std::vector<TableCounts> counts)

@@ -14,6 +14,9 @@ struct TimeRules;
 // Adds the block's value errors, and its counts if the plan stores such.
 void addCounts(const sql::Plan& plan, const CutBlock& block, StageProgress& progress);
 
+// Such a job knows at once whether its input is empty.
+bool readsOnlyPushedTables(const sql::Plan& plan);
+
 class TableMeter {
 public:
     TableMeter(const sql::Plan& plan, const StreamSchema& schema, const TimeRules& rules);
@@ -23,6 +26,8 @@ public:
     // newest one that has released its results. `appliedN` gives a shard's newest applied frame.
     void settle(const StageProgress& progress, std::uint64_t needed, std::uint64_t ended,
                 const std::function<FrameNo(ShardId)>& appliedN);
+    // False until the results of the first block are released, even if that has only seeds.
+    bool hasSettledBlock() const { return hasSettledBlock_; }
 
 private:
     struct Unsettled {
@@ -33,6 +38,7 @@ private:
 
     std::vector<TableSnapshot> tables_;
     std::optional<Unsettled> unsettled_;
+    bool hasSettledBlock_ = false;
     std::deque<std::pair<Instant, std::vector<TableCounts>>> marks_;
 };
 
