@@ -141,6 +141,10 @@ Result<AwsProvider> chooseAwsProvider(const AwsConfig& config)
     const std::string profile = config.profileName();
     const FoundProvider variables = fromVariables(config);
     if (variables && config.value(profile, "credential_source") != "Environment") return *variables;
+    // As in botocore, a profile's role precedes the web identity, and its keys follow it.
+    const bool isProfileKnown = profile == "default" || config.hasProfile(profile);
+    if (config.value(profile, "role_arn").empty() && config.fileStatus().ok() && isProfileKnown)
+        if (const FoundProvider found = fromWebIdentity(config)) return *found;
     if (const FoundProvider found = fromProfile(config, profile, 0)) return *found;
     // The machine's role must not silently replace a profile that was meant.
     if (!config.fileStatus().ok())
@@ -148,10 +152,10 @@ Result<AwsProvider> chooseAwsProvider(const AwsConfig& config)
             .error()
             .withCode(Errc::kInvalid)
             .during("s3: has no credentials");
-    if (profile != "default" && !config.hasProfile(profile))
+    if (!isProfileKnown)
         return missingKeys("profile " + readable(profile) + " is not in " + config.fileNames(),
                            "correct AWS_PROFILE");
-    for (const auto provider : {fromVariables, fromWebIdentity, fromContainer, fromInstance})
+    for (const auto provider : {fromVariables, fromContainer, fromInstance})
         if (const FoundProvider found = provider(config)) return *found;
     return noAwsCredentials(config, "AWS_EC2_METADATA_DISABLED is set");
 }

@@ -47,9 +47,14 @@ private Q_SLOTS:
         QVERIFY(choiceOf(variables).contains("has no credentials"));
         variables["AWS_CONTAINER_CREDENTIALS_FULL_URI"] = "http://[::1]:2/keys";
         QCOMPARE(choiceOf(variables), "http://[::1]:2/keys");
+        QCOMPARE(choiceOf(variables, "[default]\ncredential_process = tool"), "tool");
         variables.insert({{"AWS_WEB_IDENTITY_TOKEN_FILE", "token"}, {"AWS_ROLE_ARN", "role"}});
         QCOMPARE(choiceOf(variables), "token role");
-        QCOMPARE(choiceOf(variables, "[default]\ncredential_process = tool"), "tool");
+        QCOMPARE(choiceOf(variables, "[default]\ncredential_process = tool"), "token role");
+        QCOMPARE(choiceOf(variables, "[default]\naws_access_key_id=a\naws_secret_access_key=b"),
+                 "token role");
+        QCOMPARE(choiceOf(variables, "[default]\nrole_arn=a\ncredential_source=EcsContainer"),
+                 "http://[::1]:2/keys a");
         variables.insert({{"AWS_ACCESS_KEY_ID", "id"}, {"AWS_SECRET_ACCESS_KEY", "secret"}});
         QCOMPARE(choiceOf(variables, "[default]\ncredential_process = tool"), "id");
         QCOMPARE(choiceOf(variables, "[default]\nrole_arn=a\ncredential_source=Environment"),
