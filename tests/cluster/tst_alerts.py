@@ -10,7 +10,7 @@ from partitioned import worker_pids
 
 
 def spoil(row):
-    return row | {"buyer": "canary-value"} if row["n"] % 2 else row
+    return row | {"buyer": "canary-value<!channel>"} if row["n"] % 2 else row
 
 
 class OneProcess(AlertingTest):
@@ -24,6 +24,7 @@ class OneProcess(AlertingTest):
         first = self.notified("rows-rejected")
 
         self.assertRegex(first["text"], "^shop: .* of the new rows are rejected")
+        self.assertIn("canary-value&lt;!channel&gt;", first["text"])
         self.assertIn("was delivered", self.ctl("test-alert").stdout)
         self.assertEqual(self.webhook.received[-1]["state"], "test")
         self.assert_bundle_is_clean()

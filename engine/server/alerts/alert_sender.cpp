@@ -14,12 +14,31 @@ namespace {
 constexpr Nanos kDeliveryTimeout = 10s;
 constexpr Nanos kCancelledWithin = 50ms;
 
+// The text can quote input, and Slack reads these characters as markup, such as <!channel>.
+std::string escapedForChat(const std::string& text)
+{
+    std::string escaped;
+    for (const char c : text) {
+        if (c == '&')
+            escaped += "&amp;";
+        else if (c == '<')
+            escaped += "&lt;";
+        else if (c == '>')
+            escaped += "&gt;";
+        else
+            escaped += c;
+    }
+    return escaped;
+}
+
 Notification notificationWith(const std::string& job, const char* state, const std::string& text,
                               nlohmann::ordered_json incident)
 {
     const std::string line = job + ": " + text;
-    const nlohmann::ordered_json json{
-        {"text", line}, {"job", job}, {"state", state}, {"incident", std::move(incident)}};
+    const nlohmann::ordered_json json{{"text", escapedForChat(line)},
+                                      {"job", job},
+                                      {"state", state},
+                                      {"incident", std::move(incident)}};
     return {line, json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace)};
 }
 
