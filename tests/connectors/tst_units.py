@@ -82,6 +82,9 @@ class Units(CountingTest):
         self.assertEqual(*(unit.read_text().split("# The sandbox.")[1]
                            for unit in (STREAM, MACHINE)))
 
+    def test_a_worker_without_memory_does_not_stop_its_machine(self):
+        self.assertIn("\nOOMPolicy=continue\n", MACHINE.read_text())
+
     def test_exceeded_reject_limit_is_not_restarted(self):
         self.write("in", "k,v\na,1\nb,none\nc,2\n")
         self.assertIn("--max-rejects", self.count("csv:in", "--max-rejects", "0", code=1).stderr)
