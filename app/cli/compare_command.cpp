@@ -3,6 +3,7 @@
 #include "app/cli/compared_table.h"
 #include "app/settings/add_option.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/spreadsheet_text.h"
 #include "engine/server/sql/table_comparison.h"
 
 #include <CLI/CLI.hpp>
@@ -21,14 +22,15 @@ std::string csvOfDifferences(const sql::SourceTable& table,
                              const std::vector<RowDifference>& differences)
 {
     const sql::TableDigester digester(table);
+    const auto field = [](BytesView text) { return csvField(escapeFormula(text)); };
     std::vector<std::string> lines;
     for (const auto& [key, inDatabase, inJob] : differences) {
         const bool isInBoth = inDatabase.copies > 0 && inJob.copies > 0;
-        lines.push_back(csvField(table.name) + ',' + csvField(shown(digester.keyText(key))) + ','
+        lines.push_back(field(table.name) + ',' + field(shown(digester.keyText(key))) + ','
                         + std::to_string(inDatabase.copies) + ',' + std::to_string(inJob.copies)
                         + ','
                         + (isInBoth && !inJob.hashes.empty()
-                               ? csvField(digester.differentColumns(inDatabase, inJob))
+                               ? field(digester.differentColumns(inDatabase, inJob))
                                : "")
                         + '\n');
     }

@@ -86,7 +86,7 @@ struct ResultFlags {
     std::string format = "csv";
     ResultQuery query;
     RowSelection rows;
-    bool escapeFormulas = false;
+    bool escapeFormulas = true;
     std::string view;
     PartitionChoice partition;
 };
@@ -130,10 +130,6 @@ int printResults(ResultTable& table, const ResultFlags& flags, const ResultQuery
     if (query.name.empty()) noteOtherResults(table, views);
     if (format == "jsonl") return printOut(formatJsonl(table));
     if (onTerminal()) return printOut(formatCsv(table, For::kTerminal));
-    if (!flags.escapeFormulas && hasFormula(table))
-        say("results: a spreadsheet would run some cells as formulas: add --escape-formulas "
-            "before you open this output in one",
-            Tone::kWarning);
     return printOut(formatCsv(table, flags.escapeFormulas ? For::kSpreadsheet : For::kFile));
 }
 
@@ -164,10 +160,6 @@ int remoteResults(const ResultFlags& flags)
 int results(const ResultFlags& flags)
 {
     auto [origin, format, query, rows, escapeFormulas, view, partition] = flags;
-    if (escapeFormulas && format != "csv")
-        return reportError(
-            {Errc::kInvalid,
-             "results --escape-formulas: only CSV has formulas: omit --format " + format});
     if (!origin.endpoint.empty()) return remoteResults(flags);
     const Result<std::string> directory = directoryOf(origin);
     if (!directory.ok()) return reportError(directory.error());
@@ -472,7 +464,8 @@ void addDataCommands(CLI::App& app, int& exitCode)
                       "in a view, also show the windows that are still open");
     addPartitionOption(*command, flags->results.partition);
     command->add_flag("--escape-formulas", flags->results.escapeFormulas,
-                      "in redirected CSV, put ' before text that a spreadsheet would run");
+                      "in redirected CSV, put ' before text that a spreadsheet would run (the "
+                      "default); --escape-formulas=false prints raw text");
     command->callback([flags, &exitCode] { exitCode = results(flags->results); });
 
     command = app.add_subcommand("rebuild",

@@ -140,13 +140,13 @@ class QueryTest(ProgramTest):
             self.assertLess(self.cost(*top)[1], memory_of_all / 2)
         self.assertEqual([row[0] for row in self.results(*top)[1:]], ["c499999", "c499998"])
 
-    def test_formulas_are_escaped_on_request_and_reported_otherwise(self):
+    def test_formulas_are_escaped_unless_raw_text_is_wanted(self):
         self.append("in.csv", "k", "+1+1", "-5", "=A1")
         self.finish("--source", "csv:in.csv", "--key", "k")
-        self.assertIn("--escape-formulas", self.call("results", "--data", "data").stderr)
-        self.assertEqual([row[0] for row in self.results()[1:]], ["+1+1", "-5", "=A1"])
-        self.assertEqual([row[0] for row in self.results("--escape-formulas")[1:]],
-                         ["'+1+1", "-5", "'=A1"])
+        self.assertEqual(self.call("results", "--data", "data").stdout.split()[1:],
+                         ["'+1+1,1", "-5,1", "'=A1,1"])
+        self.assertEqual([row[0] for row in self.results("--escape-formulas=false")[1:]],
+                         ["+1+1", "-5", "=A1"])
 
     def test_rejects_name_all_lines_of_a_long_quoted_field(self):
         self.append("in.csv", "k,note", "a,x", 'b,"', *["text"] * 100, '"', "c,x")

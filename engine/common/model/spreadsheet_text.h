@@ -7,16 +7,35 @@
 
 namespace foreshard {
 
-// A signed decimal number, such as -5 or +1.5e3, is not a formula.
+// Such as "1 days +02:00:00" or "1h30m", after a minus sign. It can name no cell and call nothing.
+inline bool looksLikeInterval(std::string_view text)
+{
+    char before = '-';
+    for (const char c : text) {
+        const bool isSign = (c == '+' || c == '-') && before == ' ';
+        if (!isSign && !std::string_view("0123456789:. adehmnorsuy").contains(c)) return false;
+        before = c;
+    }
+    return true;
+}
+
+// A signed number such as -5 or +1.5e3, a negative interval and a lone sign are not formulas.
 inline bool startsFormula(std::string_view cell)
 {
     if (cell.empty()) return false;
     const char first = cell.front();
-    if (first == '=' || first == '@' || first == '\t' || first == '\r') return true;
+    if (first == '=' || first == '@' || first == '\t' || first == '\r' || first == '\n')
+        return true;
+    // East Asian spreadsheets also accept the full-width forms of = + - and @.
+    if (first == '\xEF')
+        return cell.starts_with("\uFF1D") || cell.starts_with("\uFF0B")
+               || cell.starts_with("\uFF0D") || cell.starts_with("\uFF20");
     if (first != '+' && first != '-') return false;
     cell.remove_prefix(1);
+    if (cell.empty() || cell == "infinity" || cell == "Infinity") return false;
     // from_chars also accepts a second sign, "inf" and "nan".
     if (cell.substr(0, 1).find_first_of("0123456789.") != 0) return true;
+    if (first == '-' && looksLikeInterval(cell)) return false;
     double number = 0;
     const char* const last = cell.data() + cell.size();
     return std::from_chars(cell.data(), last, number).ptr != last;

@@ -48,19 +48,19 @@ Result<std::string> compressedSuffixOf(const SinkUri& uri)
     return std::string(name == "gzip" ? ".gz" : ".zst");
 }
 
-Result<bool> escapesFormulas(const SinkUri& uri)
+Result<Formulas> formulasOf(const SinkUri& uri)
 {
-    const std::string value = uri.parameter("escape-formulas", "false");
+    const std::string value = uri.parameter("escape-formulas", "true");
     if (value != "true" && value != "false")
         return invalidSinkOption("escape-formulas=", "true or false");
-    return value == "true";
+    return value == "true" ? Formulas::kEscaped : Formulas::kRaw;
 }
 
 Result<std::string> resolveFileSink(const SinkUri& uri)
 {
     FS_TRY_STATUS(rotationOf(uri));
     FS_TRY_STATUS(compressedSuffixOf(uri));
-    FS_TRY_STATUS(escapesFormulas(uri));
+    FS_TRY_STATUS(formulasOf(uri));
     return uri.uri;
 }
 
@@ -91,12 +91,13 @@ Result<std::unique_ptr<SinkTarget>> openFileTarget(Env& env, const TargetOptions
     const SinkUri& uri = options.uri;
     FS_TRY(Rotation rotation, rotationOf(uri));
     FS_TRY(std::string suffix, compressedSuffixOf(uri));
-    FS_TRY(const bool escape, escapesFormulas(uri));
+    FS_TRY(const Formulas formulas, formulasOf(uri));
     const auto publisher = std::make_shared<FilePublisher>(uri.target, std::move(suffix),
                                                            options.log, options.endPatience);
     rotation.publish = [publisher](std::uint64_t number) { publisher->publish(number); };
-    auto opened = FileTarget::open(env, {uri.target, uri.format}, std::move(rotation),
-                                   std::move(events), {{escape, options.log}, makeFormatWorkers});
+    auto opened =
+        FileTarget::open(env, {.path = uri.target, .format = uri.format, .formulas = formulas},
+                         std::move(rotation), std::move(events), {makeFormatWorkers});
     const bool partitioned = uri.firstStream != 0;
     if (partitioned && !opened.ok() && opened.error().code == Errc::kBusy)
         return lockedByPredecessor(uri.target);

@@ -65,10 +65,8 @@ void FileTarget::append(const OutputBatch& batch)
 {
     Held held{{}, batch.packed.size()};
     if (!isForWorkers(batch)) {
-        FormulaCells cells{formatting_.formulas.escape};
-        Result<Bytes> text = rowsText(file_->format(), batch, &cells);
+        Result<Bytes> text = rowsText(file_->format(), batch, file_->formulas());
         if (!text.ok()) return;
-        if (cells.written) warnOfFormula();
         held.text = std::move(text).value();
     }
     held.head.shard = batch.shard;
@@ -113,28 +111,15 @@ bool FileTarget::isForWorkers(const OutputBatch& batch)
 
 void FileTarget::formatInWorker(const OutputBatch& batch, Held& held)
 {
-    auto done = lifetime_.guard([this, &held](Result<Bytes>& text, bool hasFormula) {
+    auto done = lifetime_.guard([this, &held](Result<Bytes>& text) {
         if (!text.ok()) return onFailure_(text.error().during("sink " + name()));
-        if (hasFormula) warnOfFormula();
         held.text = std::move(text).value();
         goOn();
     });
     workers_->run([batch, done, &strand = env_.strand, format = file_->format(),
-                   cells = FormulaCells{formatting_.formulas.escape}]() mutable {
-        Result<Bytes> text = rowsText(format, batch, &cells);
-        strand.post([done, text = std::move(text), cells]() mutable { done(text, cells.written); });
+                   formulas = file_->formulas()] {
+        strand.post([done, text = rowsText(format, batch, formulas)]() mutable { done(text); });
     });
-}
-
-void FileTarget::warnOfFormula()
-{
-    const LogSink log = std::exchange(formatting_.formulas.log, {});
-    if (!log) return;
-    log(LogLevel::kWarning,
-        {LogTopic::kSink,
-         "sink: " + name()
-             + " has a cell that a spreadsheet would run as a formula: if the file is for a "
-               "spreadsheet, add the parameter escape-formulas=true to the sink"});
 }
 
 bool FileTarget::isDue()

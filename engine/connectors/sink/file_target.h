@@ -1,7 +1,6 @@
 #pragma once
 // FileTarget is a SinkFile as the target of a sink, and decides when it is rotated: between two
 // rounds, once all before is durable. Lives on the sink's strand.
-#include "engine/common/base/log.h"
 #include "engine/common/env/workers.h"
 #include "engine/connectors/sink/sink_file.h"
 #include "engine/connectors/sink/sink_target.h"
@@ -21,13 +20,7 @@ struct Rotation {
     bool on() const { return bytes > 0 || ageMs > 0; }
 };
 
-struct FormulaOptions {
-    bool escape = false;
-    LogSink log = {};  // warned about the first formula that is not escaped
-};
-
 struct FormatOptions {
-    FormulaOptions formulas = {};
     // Called for the first large batch. Empty, or null: the sink's strand formats all rows.
     std::function<std::unique_ptr<Workers>()> makeWorkers = {};
 };
@@ -76,7 +69,6 @@ private:
     Status findClosed();
     bool isForWorkers(const OutputBatch& batch);
     void formatInWorker(const OutputBatch& batch, Held& held);
-    void warnOfFormula();
     bool isDue();
     bool writeRound();
     void goOn();

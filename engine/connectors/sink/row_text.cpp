@@ -92,14 +92,15 @@ std::size_t rowLength(SinkFormat format, BytesView text)
 
 // The names of the columns, each as it stands in front of a cell of jsonl or in a csv header.
 // Underscores are appended to a name that the row already has.
-std::vector<Bytes> namesIn(BytesView columns, SinkFormat format)
+std::vector<Bytes> namesIn(BytesView columns, SinkFormat format, Formulas formulas)
 {
     std::array<BytesView, 7> reserved = {};
     if (!isPlain(format)) reserved = framingOf(columns).reserved;
     else if (&framingOf(columns) == &kOperatorRows) reserved = {"key"};
     columns = cellNamesOf(columns);
-    const auto written = [format](BytesView name) {
-        return isCsv(format) ? csvField(name) : ',' + jsonString(name) + ':';
+    const auto written = [format, formulas](BytesView name) {
+        if (!isCsv(format)) return ',' + jsonString(name) + ':';
+        return formulas == Formulas::kRaw ? csvField(name) : csvField(escapeFormula(name));
     };
     std::vector<Bytes> names;
     for (std::size_t at = 0; at <= columns.size();) {
@@ -118,9 +119,9 @@ std::vector<Bytes> namesIn(BytesView columns, SinkFormat format)
 // Writes the rows of one batch.
 class RowTextWriter {
 public:
-    RowTextWriter(SinkFormat format, const OutputBatch& batch, FormulaCells* formulas)
+    RowTextWriter(SinkFormat format, const OutputBatch& batch, Formulas formulas)
         : out_(batch.packed.size() * (isCsv(format) ? 3 : 4) / 2),
-          names_(namesIn(batch.columns, format)),
+          names_(namesIn(batch.columns, format, formulas)),
           framing_(framingOf(batch.columns)),
           formulas_(formulas),
           csv_(isCsv(format)),
@@ -191,10 +192,8 @@ private:
 
     void addCsvText(BytesView text)
     {
-        if (formulas_ != nullptr && startsFormula(text)) {
-            if (formulas_->escape) return out_.append(csvField(escapeFormula(text)));
-            formulas_->written = true;
-        }
+        if (formulas_ == Formulas::kEscaped && startsFormula(text))
+            return out_.append(csvField(escapeFormula(text)));
         if (isAsciiWithout<',', '"'>(text)) return out_.append(text);
         out_.append(csvField(text));
     }
@@ -226,7 +225,7 @@ private:
     ByteWriter out_;
     std::vector<Bytes> names_;
     const RowFraming& framing_;
-    FormulaCells* formulas_;
+    Formulas formulas_;
     Bytes frame_;  // the fields before i
     Bytes count_;  // and after it
     bool csv_;
@@ -236,22 +235,30 @@ private:
 
 }  // namespace
 
-Bytes sinkHeader(SinkFormat format, BytesView columns)
+Bytes sinkHeader(SinkFormat format, BytesView columns, Formulas formulas)
 {
     if (!isCsv(format)) return {};
     const RowFraming& framing = framingOf(columns);
     Bytes header(!isPlain(format) ? framing.csvHeader : &framing == &kOperatorRows ? "key," : "");
-    for (const Bytes& name : namesIn(columns, format))
+    for (const Bytes& name : namesIn(columns, format, formulas))
         header += name + ',';
     header.pop_back();
     return header.append(isPlain(format) ? "\n" : framing.csvHeaderEnd);
 }
 
-Bytes plainFileStart(SinkFormat format, BytesView columns)
+std::optional<Bytes> sinkHeaderIn(BytesView text, SinkFormat format, BytesView columns)
 {
-    if (isCsv(format)) return sinkHeader(format, columns);
+    for (const Formulas formulas : {Formulas::kEscaped, Formulas::kRaw})
+        if (Bytes header = sinkHeader(format, columns, formulas); text.starts_with(header))
+            return header;
+    return std::nullopt;
+}
+
+Bytes plainFileStart(SinkFormat format, BytesView columns, Formulas formulas)
+{
+    if (isCsv(format)) return sinkHeader(format, columns, formulas);
     if (&framingOf(columns) == &kOperatorRows) return "{\"key\":";
-    return '{' + namesIn(columns, format).front().substr(1);
+    return '{' + namesIn(columns, format, formulas).front().substr(1);
 }
 
 bool isSinkHeader(BytesView line)
@@ -260,7 +267,7 @@ bool isSinkHeader(BytesView line)
     return line.starts_with(framing.csvHeader) && line.ends_with(framing.csvHeaderEnd);
 }
 
-Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch, FormulaCells* formulas)
+Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch, Formulas formulas)
 {
     RowTextWriter writer(format, batch, formulas);
     OutputUnpacker rows(batch.packed);

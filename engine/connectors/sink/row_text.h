@@ -8,26 +8,29 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 namespace foreshard {
 
+// What happens to CSV cells that a spreadsheet would run as formulas.
+enum class Formulas : std::uint8_t {
+    kEscaped,
+    kRaw
+};
+
 // "shard,n,i,of,..." and the columns (one a line, as in OutputBatch) for csv, nothing for jsonl.
-Bytes sinkHeader(SinkFormat format, BytesView columns);
-// What every file of a plain format with these columns begins with.
-Bytes plainFileStart(SinkFormat format, BytesView columns);
+Bytes sinkHeader(SinkFormat format, BytesView columns, Formulas formulas = Formulas::kEscaped);
+// The header that `text` begins with, in either form, since the option can change.
+std::optional<Bytes> sinkHeaderIn(BytesView text, SinkFormat format, BytesView columns);
+// What a file of a plain format with these columns begins with.
+Bytes plainFileStart(SinkFormat format, BytesView columns, Formulas formulas);
 // Whether a csv line is the header of some sink file.
 bool isSinkHeader(BytesView line);
-
-// What happens to CSV cells that a spreadsheet would run as formulas.
-struct FormulaCells {
-    bool escape = false;
-    bool written = false;  // set when one is written unescaped
-};
 
 // All rows of a batch. kCorrupt: its packed rows cannot be read, do not fit its columns, or are not
 // batch.rows many.
 Result<Bytes> rowsText(SinkFormat format, const OutputBatch& batch,
-                       FormulaCells* formulas = nullptr);
+                       Formulas formulas = Formulas::kEscaped);
 
 // One row read back.
 struct SinkRow {

@@ -206,9 +206,9 @@ Result<std::size_t> SinkFile::scan(BytesView text)
 {
     std::size_t position = 0;
     if (durableBytes_ == 0) {
-        const Bytes header = sinkHeader(options_.format, progress_.columns);
-        if (!text.starts_with(header)) return std::size_t{0};
-        position = header.size();
+        const std::optional<Bytes> header = sinkHeaderIn(text, format(), progress_.columns);
+        if (!header) return std::size_t{0};
+        position = header->size();
     }
     BatchTracker tracker;
     std::size_t end = position;
@@ -238,7 +238,7 @@ Status SinkFile::redo(Bytes tail)
     progress_.cut = false;
     const bool begun = progress_.stream != 0;
     if (begun && durableBytes_ == 0 && tail.empty())
-        tail = sinkHeader(options_.format, progress_.columns);
+        tail = sinkHeader(format(), progress_.columns, formulas());
     const auto failed = [this](const Error& error) { fail(error); };
     // The tail must be noted before it is cut off the file, and gone from the note before anything
     // is written behind it.
@@ -279,7 +279,7 @@ Status SinkFile::bind(std::uint64_t stream, const std::string& columns)
         progress_.columns.clear();
         unbound_ = true;
     }
-    if (noted.ok()) write({sinkHeader(options_.format, columns)}, [] {});
+    if (noted.ok()) write({sinkHeader(format(), columns, formulas())}, [] {});
     return noted.during("sink " + path());
 }
 
@@ -348,7 +348,7 @@ void SinkFile::rotate(std::function<void()> done)
         return {};
     });
     step([this] { return cutBack(); });
-    write({sinkHeader(options_.format, progress_.columns)}, std::move(done));
+    write({sinkHeader(format(), progress_.columns, formulas())}, std::move(done));
 }
 
 void SinkFile::write(Pieces text, std::function<void()> durable)

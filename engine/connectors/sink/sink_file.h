@@ -35,6 +35,7 @@ public:
         std::string path;
         SinkFormat format = SinkFormat::kJsonl;
         std::uint64_t progressEveryBytes = 4U << 20U;  // bounds what a start has to read
+        Formulas formulas = Formulas::kEscaped;
     };
 
     // Makes the file, or goes on with it: cuts a torn end off and finds what it holds. Refuses what
@@ -58,6 +59,7 @@ public:
     bool admits(ShardId shard, Epoch epoch);
 
     // What waits is held in memory: callers bound bytesUnderWay().
+    Formulas formulas() const { return options_.formulas; }
     // REQUIRES: each batch.n > has(batch.shard); `text` is their rowsText().
     void append(std::vector<OutputBatch> batches, Pieces text);
     // Writes the progress file when there is news; a write that fails leaves the old one, which

@@ -87,7 +87,7 @@ private:
         const std::size_t line = std::min(window_.find('\n'), window_.size() - 1) + 1;
         const BytesView header = rest().substr(0, line);
         const bool sound = progress_ && progress_->stream != 0
-                               ? header == sinkHeader(SinkFormat::kCsv, progress_->columns)
+                               ? header == sinkHeaderIn(header, report_.format, progress_->columns)
                                : isSinkHeader(header);
         if (sound) {
             take(line);

@@ -136,20 +136,6 @@ std::string formatCsv(const ResultTable& table, For reader)
     return out;
 }
 
-bool hasFormula(const ResultTable& table)
-{
-    const auto isFormula = [](const Cell& cell) {
-        const auto* const text = std::get_if<BytesView>(&cell);
-        return text != nullptr && startsFormula(*text);
-    };
-    ResultTable::Line line;
-    for (std::size_t row = 0; row < table.size(); ++row) {
-        table.line(row, line);
-        if (std::ranges::any_of(line.cells, isFormula)) return true;
-    }
-    return std::ranges::any_of(table.header(), startsFormula);
-}
-
 std::string formatJsonl(const ResultTable& table)
 {
     std::vector<std::string> names;

@@ -132,8 +132,6 @@ enum class For {
     kTerminal  // keys and texts as printable() shows them
 };
 std::string formatCsv(const ResultTable& table, For reader = For::kFile);
-// Whether a spreadsheet would run one of its cells.
-bool hasFormula(const ResultTable& table);
 std::string formatJsonl(const ResultTable& table);
 
 }  // namespace foreshard

@@ -72,7 +72,7 @@ Connector fileConnector()
     sink.options = {{"rotate", "100MB,1h"},
                     {"compress", "zstd&rotate=1h"},
                     {"plain", "true"},
-                    {"escape-formulas", "true", "csv:"}};
+                    {"escape-formulas", "false", "csv:"}};
     sink.uriOfTable = fileSinkOfTable;
     const char* path = translatable("path of the file to write");
     sink.forms = {{translatable("CSV file"), "csv", path, "", "rotate=100MB"},

@@ -4,6 +4,8 @@
 #include "engine/common/env/real/posix_io.h"
 #include "engine/connectors/sink/row_text.h"
 
+#include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <fcntl.h>
@@ -113,8 +115,10 @@ Bytes headOf(const std::string& path, std::size_t bytes)
 bool beginsAsSinkFile(const std::string& path, const SinkProgress& sink)
 {
     if (isPlain(sink.format)) {
-        const Bytes start = plainFileStart(sink.format, sink.columns);
-        return headOf(path, start.size()) == start;
+        return std::ranges::any_of(std::array{Formulas::kEscaped, Formulas::kRaw}, [&](auto form) {
+            const Bytes start = plainFileStart(sink.format, sink.columns, form);
+            return headOf(path, start.size()) == start;
+        });
     }
     const Bytes head = headOf(path, 32);
     return head.starts_with("{\"shard\":") || head.starts_with("shard,n,i,of,offset,key,")
