@@ -27,7 +27,7 @@ std::vector<HelpGroup> jobOptionGroups()
         {"Input files and formats",
          "--follow --file-order --pattern --record-start --delimiter --quote --escape --comment "
          "--no-header --columns --union-by-name --empty-rows --null --decimal --thousands "
-         "--encoding --time-format --time-zone --time-year"},
+         "--encoding --time-format --time-zone --time-year --allow-copies"},
         {"Input limits and bad records",
          "--rate --record-max --max-rejects --max-late --max-future --on-poison --on-bad-change "
          "--operator-timeout"},

@@ -54,7 +54,7 @@ class Files(CountingTest):
         for name, prefix, changed in (("a", "new", 3), ("b", "old", 1), ("c", "old", 2)):
             self.table(f"in/{name}", prefix, 1)
             os.utime(self.folder / "in" / name, (changed, changed))
-        self.count("csv:in", "--file-order", "time")
+        self.count("csv:in", "--file-order", "time", "--allow-copies")
         self.assertEqual(re.findall("old|new", self.rebuilt()), ["old", "old", "new"])
 
     def test_file_that_only_begins_like_the_one_beside_it_is_no_copy(self):
@@ -130,20 +130,17 @@ class Files(CountingTest):
         self.assert_once(7)
         self.assertEqual(self.reasons(), [(6, "torn-row")])
 
-    def test_file_that_cannot_be_read_holds_up_no_other(self):
+    def test_file_with_other_columns_stops_the_run_until_it_is_corrected(self):
         engine = self.start(*self.flags("csv:in/", "--follow"))
         self.wait_until(lambda status: "no file matches" in status["problem"])
         self.table("in/a", "a", 2)
         self.wait_applied(2)
         self.write("in/b", "other,columns\n1,2\n")
-        self.table("in/c", "c", 2)
-        self.wait_until(lambda status: "in/b" in status["problem"] and [
-            (part["lag"], part["state"]) for part in status["source"]["parts"]
-        ] == [(0, "at its end"), (18, "cannot be read"), (0, "at its end")])
+        self.assertEqual(engine.wait(60), 2)
+        self.assertIn("in/b", self.count("csv:in/", "--follow", code=2).stderr)
         self.table("in/b", "b", 2)
-        self.wait_applied(6)
-        self.stop(engine)
-        self.assert_once(6)
+        self.count("csv:in/", "--follow")
+        self.assert_once(4)
 
     def test_fifo_outlives_its_writers_and_the_engine(self):
         os.mkfifo(self.folder / "pipe")

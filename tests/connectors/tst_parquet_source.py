@@ -213,7 +213,7 @@ class ParquetSource(ProgramTest):
             self.append("in/" + name)
         self.assertIn("b.parquet.gzip are skipped", self.finish("--query", TABLE + COUNT).stderr)
         self.assert_counted(2)
-        self.write("k=1/compacted.parquet", {"n": [0, 1, 2]})
+        self.write("k=1/rewritten.parquet", {"n": [2, 1, 0]})
         (self.folder / "in/k=1/a.parquet").unlink()
         self.assertIn("a.parquet was deleted after", self.finish("--query", TABLE + COUNT).stderr)
 
@@ -229,14 +229,29 @@ class ParquetSource(ProgramTest):
         for pattern, total in ("in/**/*.parquet", "6"), ("in/day=*-0?/shop=a*", "1"):
             self.assertEqual(self.fresh(TABLE.replace("'in'", repr(pattern)) + COUNT)[0][1], total)
 
-    def test_files_may_differ_in_columns_but_some_file_must_have_each(self):
+    def test_a_copied_or_compacted_file_stops_the_job(self):
+        self.write("a.parquet", {"n": range(100)})
+        self.write("b.parquet", {"n": [*range(50), *range(100, 150)]})
+        self.finish("--query", TABLE + COUNT)
+        for rows in range(100), range(200):
+            self.write("c.parquet", {"n": rows})
+            self.assertRegex(self.finish("--query", TABLE + COUNT, code=5).stderr,
+                             "c.parquet repeats rows of .*a.parquet")
+        (self.folder / "in/a.parquet").unlink()
+        self.finish("--query", TABLE + COUNT, code=5)
+        self.assertEqual(self.results()[1][0], "200")
+
+    def test_files_may_lack_a_used_column_only_on_request(self):
         self.write("a.parquet", {"n": pa.array([1], pa.int32())})
         self.write("b.parquet", {"note": ["new"], "n": [Decimal("2.5")]})
         self.write("c.parquet", {"n": pa.array([], pa.int32())})
         wrong = "CREATE TABLE t (notes TEXT) WITH (path = 'in/*.parquet'); SELECT * FROM t"
         self.assertIn("no Parquet file has the column 'notes'",
                       self.finish("--query", wrong, code=2).stderr)
-        self.assertEqual(self.fresh(TABLE + "SELECT * FROM t"), [["1.0", ""], ["2.5", "new"]])
+        self.assertRegex(self.finish("--query", TABLE + "SELECT * FROM t", code=2).stderr,
+                         "a.parquet has no column 'note'.*union_by_name")
+        union = TABLE.replace("'in'", "'in', union_by_name = 'true'")
+        self.assertEqual(self.fresh(union + "SELECT * FROM t"), [["1.0", ""], ["2.5", "new"]])
 
     def test_damaged_files_get_a_clear_error_and_lose_nothing(self):
         self.write("a.parquet", orders(range(100)))

@@ -85,6 +85,13 @@ class SavedFilesTest(ProgramTest):
                 self.assertEqual(sums, ["a,40000", "b,2.5"])
                 self.assertRegex(said, "is ambiguous.*--decimal")
 
+    def test_a_point_that_may_separate_thousands_needs_a_flag(self):
+        self.append("in.csv", "k;v", "a;15.000")
+        job = ("--source", "csv:in.csv", "--key", "k", "--agg", "sum(v)")
+        self.assertRegex(self.finish(*job, code=2).stderr, "15.000 is ambiguous.*--decimal")
+        self.finish(*job, "--decimal", ".")
+        self.assertEqual(self.results()[1:], [["a", "15"]])
+
     def test_one_decimal_comma_counts_if_the_sample_is_the_whole_file(self):
         self.assertEqual(self.sums("one", ["k,v", 'a,"2,5"', *["a,1"] * 1000])[0], ["a,1002.5"])
 
@@ -104,12 +111,14 @@ class SavedFilesTest(ProgramTest):
                   "--time-format", "excel", "--agg", "max(at)", "--until-end")
         self.assertIn("north,2026-03-13T11:00:00.000Z", self.call("results", "--data", "x").stdout)
 
-    def test_a_column_may_be_missing_from_some_files_but_not_from_all(self):
+    def test_a_column_may_be_missing_from_a_file_only_on_request(self):
         self.append("1.csv", "k,v", "a,1")
         self.append("2.csv", "Discount;v;k", "3;2;a")
-        flags = ["--source", "csv:*.csv", "--key", "k", "--agg"]
-        self.assertIn("'discuont' not found", self.finish(*flags, "sum(discuont)", code=2).stderr)
-        self.finish(*flags, "sum(v), sum(discount), count(discount)")
+        flags = ["--source", "csv:*.csv", "--key", "k", "--agg",
+                 "sum(v), sum(discount), count(discount)"]
+        self.assertRegex(self.finish(*flags, code=2).stderr,
+                         "1.csv.*'discount' not found.*--union-by-name")
+        self.finish(*flags, "--union-by-name")
         self.assertEqual(self.results()[1:], [["a", "3", "3", "1"]])
 
     def test_dates_of_a_json_file_are_detected(self):

@@ -40,11 +40,13 @@ class SavedFiles(ProgramTest):
             done = self.run_on("id,day,total\n1,01/03/2026,1\n", table + "SELECT day FROM t", None)
             self.assertIn("time_format", done.stderr)
 
-    def test_a_point_that_may_separate_thousands_names_the_options(self):
+    def test_a_point_that_may_separate_thousands_needs_an_option(self):
         self.append("ids.csv", "id", "1")
         text, options = "id;day;total\n1;2026-03-01;15.000\n", "decimal = ',' and thousands = '.'"
         for query in USES.values():
-            self.assertIn(options, self.run_on(text, query).stderr)
+            self.assertIn(options, self.run_on(text, query, 2).stderr)
+            self.run_on(text, query.replace("'t.csv'", "'t.csv', decimal = '.'"))
+            self.assertEqual(float(self.results()[1][2]), 30)
             self.run_on(text, query.replace("'t.csv'", "'t.csv', " + options.replace(" and", ",")))
             self.assertEqual(float(self.results()[1][2]), 30_000)
 

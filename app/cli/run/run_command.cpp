@@ -28,6 +28,7 @@
 #include "engine/connectors/source/source_doors.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/sql/column_inference.h"
 
 #include <algorithm>
 #include <charconv>
@@ -390,8 +391,9 @@ Result<EngineHostOptions> optionsOf(RunFlags& flags)
     for (const NamedSource& source : options.edge.schema.sources)
         std::ranges::copy(source.options, std::back_inserter(flags.dialects));
     PosixDisk disk;
-    if (flags.words.hasSql() && (flags.change.reprocess || tookNoStream(disk, flags.words.data)))
-        FS_TRY_STATUS(probeLookups(flags.words));
+    if (!flags.change.reprocess && !tookNoStream(disk, flags.words.data)) return options;
+    FS_TRY_STATUS(probeLookups(flags.words));
+    FS_TRY_STATUS(checkNumberForms(options.edge.schema));
     return options;
 }
 

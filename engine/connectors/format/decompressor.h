@@ -19,6 +19,8 @@ public:
     // At most kStepBytes, from the front of `data`; empty only when all of that is used up.
     // `last`: nothing follows `data`. kInvalid: it is damaged, or ends too early.
     Result<Bytes> next(BytesView& data, bool last);
+    // The data so far ends with a member.
+    bool isComplete() const { return between_; }
 
 protected:
     struct Step {

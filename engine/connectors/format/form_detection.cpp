@@ -118,7 +118,7 @@ Result<DetectedForms> detectJson(const StreamSchema& own, RecordFormatKind forma
 // Files with semicolons are usually saved where a point separates thousands.
 void doubtPoints(const SampleValues& values, DetectedForms& found)
 {
-    if (found.delimiter != ';') return;
+    if (found.delimiter != ';' || found.isDecimalGiven) return;
     const re2::RE2 thousands(R"([-+]?[1-9]\d{0,2}(\.\d{3})+)");
     std::string example;
     for (const std::string& value : values) {
@@ -127,9 +127,10 @@ void doubtPoints(const SampleValues& values, DetectedForms& found)
         example = value;
     }
     if (example.empty()) return;
+    found.refusal = found.doubts.size();
     found.doubts.push_back("the point in " + example
-                           + " is ambiguous, and is read as a decimal point: if it separates "
-                             "thousands, specify --decimal , and --thousands .");
+                           + " is ambiguous: specify --decimal . or, if it separates thousands, "
+                             "specify --decimal , and --thousands .");
 }
 
 // A month's name leaves no doubt about the order, so a table may mix such forms.

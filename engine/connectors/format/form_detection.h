@@ -5,6 +5,7 @@
 #include "engine/common/model/rows/record.h"
 #include "engine/connectors/format/csv/csv_header.h"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,9 @@ struct DetectedForms {
     std::vector<std::string> findings;  // for the user: "the delimiter ';'"
     std::vector<std::string> doubts;    // whole messages, each with a value and a flag
     char delimiter = ',';
+    bool isDecimalGiven = false;
+    // The doubt about numbers that could be misread without a rejected row. It refuses a new job.
+    std::optional<std::size_t> refusal = {};
 };
 
 // From the values of number columns. `commasNeeded`: how many must have a comma for it to be the

@@ -27,6 +27,10 @@ public:
     std::size_t bytesWaiting() const { return raw_.size() - used_; }
     // It is known by now that the text is the bytes, and all that was given is taken.
     bool isPlain() const { return returns_ == false && !decompressor_ && !converter_ && !hole_; }
+    // The bytes so far could be a whole file: they do not end inside compressed data.
+    bool mayBeComplete() const { return !decompressor_ || decompressor_->isComplete(); }
+    // It holds the first line back, until that ends or is known to be the last.
+    bool awaitsFirstLineEnd() const { return !returns_.has_value(); }
 
 private:
     Result<Bytes> decompress(bool last);

@@ -1,7 +1,7 @@
 # Parquet files as a source and as a sink. Only the optional module in arrow/ knows the file format.
 fs_add_module(engine_parquet
     SOURCES column_text.cpp output_columns.cpp output_values.cpp parquet_address.cpp
-        parquet_dataset.cpp parquet_file.cpp
+        parquet_copies.cpp parquet_dataset.cpp parquet_file.cpp
         parquet_library.cpp parquet_records.cpp parquet_sink.cpp parquet_source.cpp parquet_store.cpp
         staging_log.cpp
     DEPENDS fs_engine_sink fs_engine_source

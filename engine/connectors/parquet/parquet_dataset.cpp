@@ -94,6 +94,13 @@ Result<std::vector<StoredFile>> ParquetDataset::list()
     return std::move(listing.files);
 }
 
+Result<std::unique_ptr<ParquetFile>> ParquetDataset::openSeparately(const FileMark& mark)
+{
+    auto file = ParquetFile::open(*storage_, mark.file.path, mark.file.size);
+    if (file.ok() || file.error().code != Errc::kNotFound) return file;
+    return ParquetFile::open(*storage_, root_ + mark.family, mark.file.size);
+}
+
 Result<ParquetFile*> ParquetDataset::use(FileLedger::Number number, const FileMark& mark)
 {
     constexpr std::size_t kOpenMax = 256;
@@ -102,9 +109,7 @@ Result<ParquetFile*> ParquetDataset::use(FileLedger::Number number, const FileMa
         std::rotate(found, found + 1, open_.end());
         return open_.back().second.get();
     }
-    auto file = ParquetFile::open(*storage_, mark.file.path, mark.file.size);
-    if (!file.ok() && file.error().code == Errc::kNotFound)
-        file = ParquetFile::open(*storage_, root_ + mark.family, mark.file.size);
+    auto file = openSeparately(mark);
     if (!file.ok()) return file.error();
     if (mark.line > 0 && (*file)->checksum() != mark.head.all.crc)
         return Error{Errc::kStale, printable(mark.file.path) + " was replaced after "

@@ -22,6 +22,8 @@ public:
 
     // Valid until the next call. kStale: rows were read from another content.
     Result<ParquetFile*> use(FileLedger::Number number, const FileMark& mark);
+    // Opens the mark's file a second time, without comparing it.
+    Result<std::unique_ptr<ParquetFile>> openSeparately(const FileMark& mark);
     void close(FileLedger::Number number);
 
     // kInvalid: some file is readable, but none has one of these columns.

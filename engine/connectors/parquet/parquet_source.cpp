@@ -3,8 +3,10 @@
 #include "engine/common/base/crc32c.h"
 #include "engine/common/base/split_mix.h"
 #include "engine/common/model/plain_text.h"
-#include "engine/connectors/parquet/parquet_dataset.h"
+#include "engine/connectors/format/csv/csv_header.h"
+#include "engine/connectors/parquet/parquet_copies.h"
 #include "engine/connectors/parquet/parquet_records.h"
+#include "engine/connectors/source/files/file_copies.h"
 #include "engine/connectors/source/files/file_merge.h"
 #include "engine/connectors/source/files/file_set_source.h"
 #include "engine/connectors/source/files/joined_files.h"
@@ -28,7 +30,7 @@ bool ownsFile(PartitionShare share, const std::string& name)
 class ParquetSource final : public Source {
 public:
     ParquetSource(const SourceRequest& request, ParquetDataset dataset, ParquetRecords records,
-                  FileLedger ledger, const TimeCheck& check)
+                  FileLedger ledger, const TimeCheck& check, const Dialect& dialect)
         : uri_(request.schema.source),
           doors_(*request.help.doors),
           dataset_(std::move(dataset)),
@@ -36,8 +38,10 @@ public:
           ledger_(std::move(ledger)),
           position_(request.resumeAt),
           pacer_(request.ratePerSecond),
-          finishAtEnd_(request.finishAtEnd)
+          finishAtEnd_(request.finishAtEnd),
+          toleratesMissingColumns_(dialect.unionByName)
     {
+        if (!dialect.allowsCopies) copies_.emplace(dataset_, ledger_);
         if (mergesFiles(request.schema, doors_, request.help.only.value_or(0)))
             merge_.emplace(request, check, ledger_, [this](Mark mark) { dataset_.close(mark); });
     }
@@ -62,6 +66,7 @@ private:
     Result<ParsedBatch> readMerged(std::size_t bytesMax, std::size_t rowsMax, Instant now);
     Result<MergeInputs::Rows> readOrWait(Mark number, std::size_t bytesMax, std::size_t rowsMax);
     Result<ParsedBatch> readFile(Mark number, std::size_t bytesMax, std::size_t rowsMax);
+    Status checkColumnsOf(const ParquetFile& file, const std::string& path) const;
     SourceSight sight() const;
 
     std::string uri_;
@@ -72,6 +77,8 @@ private:
     SourcePosition position_;
     Pacer pacer_;
     bool finishAtEnd_;
+    bool toleratesMissingColumns_;
+    std::optional<ParquetCopies> copies_;
     std::optional<FileMerge> merge_;
     std::deque<Mark> queue_;
     std::optional<std::size_t> listed_;     // how many files; nothing before the first listing
@@ -141,13 +148,17 @@ void ParquetSource::updateMarks(const std::vector<StoredFile>& files)
     for (const auto& [number, mark] : ledger_.marks())
         unseen[mark.family] = number;
     std::vector<const StoredFile*> added;
+    std::vector<const StoredFile*> foreign;
     for (const StoredFile& file : files) {
         const std::string name = dataset_.nameOf(file);
         if (const auto known = unseen.extract(name))
             noteFile(known.mapped(), file);
         else if (ownsFile(doors_.partition, name))
             added.push_back(&file);
+        else if (!name.empty())
+            foreign.push_back(&file);
     }
+    if (copies_) copies_->noteForeign(foreign);
     std::map<std::pair<std::uint64_t, std::uint64_t>, Mark> vanished;  // by size and version
     for (const auto& [name, number] : unseen) {
         const FileMark& mark = ledger_.at(number);
@@ -184,7 +195,7 @@ void ParquetSource::reportDifferences()
     reportedDeletions_ = deleted;
     warn(example + (deleted == 1 ? " was" : " and " + std::to_string(deleted - 1) + " more were")
          + " deleted after being read: the results keep those rows, and count them twice if they "
-           "were rewritten or compacted into new files: for the folder's present rows, run the job "
+           "were rewritten into new files in another order: for the folder's present rows, run the job "
            "with a new data directory");
 }
 
@@ -233,14 +244,19 @@ Result<MergeInputs::Rows> ParquetSource::readOrWait(Mark number, std::size_t byt
                                                     std::size_t rowsMax)
 {
     failures_.erase(number);
-    Result<ParsedBatch> parsed = readFile(number, bytesMax, rowsMax);
+    const FileMark& before = ledger_.at(number);
+    const bool isNew = copies_ && before.line == 0 && !before.missing && !before.family.empty();
+    const auto original = isNew ? copies_->originalOf(number) : std::optional<std::string>();
+    if (original.ok() && *original) return copyError(before.file.path, **original);
+    Result<ParsedBatch> parsed =
+        original.ok() ? readFile(number, bytesMax, rowsMax) : original.error();
     FileMark& mark = ledger_.change(number);
     if (!mark.missing) mark.superseded = !parsed.ok() && parsed.error().code == Errc::kStale;
     if (parsed.ok() && !mark.finished && !mark.gone) return MergeInputs::Rows{std::move(*parsed)};
     dataset_.close(number);
     if (parsed.ok()) return MergeInputs::Rows{std::move(*parsed), 0, Next::kCaughtUp};
     const Error& error = parsed.error();
-    if (finishAtEnd_) return error;
+    if (finishAtEnd_ || error.code == Errc::kInvalid) return error;
     (isOutage(error) ? outage_ : failures_[number]) = error.message;
     return MergeInputs::Rows{{}, 0, isOutage(error) ? Next::kBlocked : Next::kCaughtUp};
 }
@@ -268,11 +284,21 @@ Result<ParsedBatch> ParquetSource::readFile(Mark number, std::size_t bytesMax, s
     mark.head.all.crc = file->checksum();
     mark.hash = file->rows();
     if (mark.line < file->rows()) {
+        FS_TRY_STATUS(checkColumnsOf(*file, mark.file.path));
         FS_TRY(const std::size_t rows, records_.read(*file, mark.line, rowsMax, bytesMax, parsed));
         mark.line += rows;
     }
     mark.finished = mark.line >= file->rows();
     return parsed;
+}
+
+Status ParquetSource::checkColumnsOf(const ParquetFile& file, const std::string& path) const
+{
+    for (const std::string& name : records_.requiredColumns())
+        if (!toleratesMissingColumns_ && columnsNamed(name, file.columnNames()).empty())
+            return Error{Errc::kInvalid, printable(path) + " has no column '" + printable(name)
+                                             + "': rewrite the file" + kUnionByNameHint};
+    return {};
 }
 
 SourceSight ParquetSource::sight() const
@@ -306,9 +332,11 @@ Result<std::unique_ptr<Source>> openParquetSource(const std::string& uri,
     FS_TRY(auto records, ParquetRecords::make(request.schema, source, request.help.deferBytesMin));
     FS_TRY(const TimeCheck check, TimeCheck::of(request.schema, source));
     FileLedger ledger(*request.disk, request.help.doors->dataDirectory, source);
+    FS_TRY(const Dialect dialect, dialectOf(request.schema, source));
+    if (request.dataFormat() >= FileLedger::kForeignMarksFormat) ledger.storeForeignMarks();
     FS_TRY_STATUS(ledger.load(request.resumeAt.cursor));
     return {std::make_unique<ParquetSource>(request, std::move(dataset), std::move(records),
-                                            std::move(ledger), check)};
+                                            std::move(ledger), check, dialect)};
 }
 
 }  // namespace foreshard

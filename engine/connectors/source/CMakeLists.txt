@@ -1,7 +1,9 @@
 fs_add_module(engine_source
     SOURCES
         files/file_census.cpp
+        files/file_copies.cpp
         files/file_ledger.cpp
+        files/foreign_files.cpp
         files/file_merge.cpp
         files/file_names.cpp
         files/file_reader.cpp

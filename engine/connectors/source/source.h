@@ -98,11 +98,11 @@ public:
 // A synth source has a rate of its own on top (see synth.h).
 //
 // finishAtEnd: at the end of a file, true: what has no line end is the last record, and the source
-// ends; false: wait, the file may grow. A line that was finished so and grows after all goes on as
-// a rejected record in a later run. Standard input always ends when it is closed.
+// ends; false: wait, the file may grow, and take that record once the file is abandoned (see
+// WrittenFile). A line that was finished so and grows after all is a rejected record with
+// finishAtEnd, and else kInvalid. Standard input always ends when it is closed.
 //
-// Files: what was taken from the file is compared with what it holds now: all of it up to 256 MiB,
-// beyond that the first 64 MiB, the last 128 MiB and a thousand places between. kStale: it is
+// Files: all that was taken from the file is compared with what it holds now. kStale: it is
 // another file, or was edited; kGap: it is shorter than the position. Where the file lies and what
 // number it has does not matter: a copy with the same bytes is the same stream. While it is read,
 // the bytes in front of each read are looked at again, so that a file that was cut, rewritten or

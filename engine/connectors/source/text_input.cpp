@@ -1,5 +1,7 @@
 #include "engine/connectors/source/text_input.h"
 
+#include "engine/common/env/written_file.h"
+
 #include <algorithm>
 #include <utility>
 
@@ -47,6 +49,12 @@ Result<Input::Chunk> TextInput::read(std::uint64_t position, std::size_t lengthM
     return chunk;
 }
 
+bool TextInput::isAbandoned() const
+{
+    auto* const file = dynamic_cast<WrittenFile*>(input_.get());
+    return file != nullptr && pass_.decoder.mayBeComplete() && file->isAbandoned();
+}
+
 std::uint64_t TextInput::placeOf(std::uint64_t position) const
 {
     if (isPlain() || !seekable()) return position;
@@ -79,7 +87,9 @@ Result<bool> TextInput::startsOver()
 
 Result<bool> TextInput::decodeMore(std::size_t lengthMax)
 {
-    FS_TRY(const Bytes text, pass_.decoder.take(final_ && pass_.atEnd));
+    const bool isOneLine = pass_.atEnd && pass_.read > 0 && pass_.decoder.awaitsFirstLineEnd();
+    FS_TRY(const Bytes text,
+           pass_.decoder.take((final_ && pass_.atEnd) || (isOneLine && isAbandoned())));
     if (!isPlain()) pass_.head.append(text, 0, kKeptBytes - pass_.head.size());
     if (!isPlain() || !seekable()) pass_.text += text;
     if (!text.empty()) return true;

@@ -24,6 +24,8 @@ public:
     bool isPlain() const { return pass_.decoder.isPlain(); }
     // An earlier run has read of it: a file too short to tell what it is counts as plain text.
     void wasRead() { wasRead_ = true; }
+    // See WrittenFile. Call it after a read has reached the end.
+    bool isAbandoned() const;
 
 private:
     // One way through the input.

@@ -20,10 +20,6 @@ constexpr Nanos kMovedFor = 2s;
 constexpr Nanos kRecordWholeAfter = 2s;  // without a further line
 // In a live source, a quote that is open beyond the record limit blocks the next rows so long.
 constexpr Nanos kQuotePatience = 5s;
-// Of a long file this many blocks are compared at its start, at its end, and in between.
-constexpr std::uint64_t kBlocksAtStart = 1024;
-constexpr std::uint64_t kBlocksAtEnd = 2048;
-constexpr std::uint64_t kBlocksBetween = 1024;
 
 // The first record of a file whose first `limit` bytes hold it.
 Result<Bytes> readHeader(Input& input, const RecordParser& parser, std::uint64_t limit)
@@ -48,12 +44,6 @@ Error cutError(const std::string& uri, const SourcePosition& position)
                 + ", where reading stopped: restore the whole file, or use a new data directory"};
 }
 
-bool isCompared(std::uint64_t block, std::uint64_t blocks)
-{
-    return block < kBlocksAtStart || block + kBlocksAtEnd >= blocks
-           || block % std::max<std::uint64_t>(1, blocks / kBlocksBetween) == 0;
-}
-
 // Compares a file with what was taken from it, and sets the fingerprint to the position.
 Status checkUnchanged(TextSource::Parts& parts, const SourcePosition& at, StoredStream& stored)
 {
@@ -63,7 +53,7 @@ Status checkUnchanged(TextSource::Parts& parts, const SourcePosition& at, Stored
     for (std::uint64_t i = 0; i < blocks; ++i) {
         const bool whole = (i + 1) * kBlock <= at.byte;
         const bool known = whole && stored.fingerprint.hasWholeBlock(i);
-        if (known && (stored.readInThisRun || !isCompared(i, blocks))) {
+        if (known && stored.readInThisRun) {
             taken.takeFrom(stored.fingerprint);
             continue;
         }
@@ -133,6 +123,7 @@ Result<std::unique_ptr<TextSource>> TextSource::open(Options options,
                                                      StoredStream* stored)
 {
     Parts parts{std::move(options), std::move(input), std::move(parser)};
+    if (!parts.finishAtEnd && parts.input->seekable()) parts.parser->refuseGrownLines();
     if (resumeAt.byte > 0) {
         StoredStream unknown;
         StoredStream& known = stored != nullptr ? *stored : unknown;
@@ -177,6 +168,12 @@ SourceSight TextSource::sight()
     return {{{parts_.uri, place, std::max(place, parts_.input->size()), state}}, "bytes", trouble};
 }
 
+bool TextSource::hasGrown()
+{
+    const Result<Bytes> next = readExactly(input(), bytesFed(), 1);
+    return !next.ok() || !next->empty();
+}
+
 bool TextSource::holdsItsPlace()
 {
     const Bytes& last = parts_.overlap;
@@ -215,6 +212,10 @@ Result<Source::Batch> TextSource::take(std::size_t bytesMax, std::size_t records
             const bool writerLeft = caughtUp_ && parts_.writersChange && parser.pendingBytes() > 0;
             if ((whole && !parser.hasBacklog()) || writerLeft)
                 FS_TRY_STATUS(parser.flush(batch.parsed));
+            // Many editors save a file without a final line break.
+            if (caughtUp_ && !keepsUnendedLine_ && parser.hasUnendedLine()
+                && parts_.input->isAbandoned() && !hasGrown())
+                FS_TRY_STATUS(parser.finishLine(batch.parsed));
         }
     }
     if (!batch.parsed.records.empty()) movedAt_ = now;

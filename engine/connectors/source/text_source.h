@@ -46,6 +46,8 @@ public:
     bool caughtUp() const { return caughtUp_; }
     // A quote has been open for seconds, and no record has come since.
     bool hasStalled(Instant now) const { return openRowLine() != 0 && now - movedAt_ >= 2s; }
+    // True for a file that may have been cut inside a row, which must not count as complete.
+    void keepUnendedLine(bool keeps) { keepsUnendedLine_ = keeps; }
     // The file still has the bytes that were read last.
     bool holdsItsPlace();
     TextInput& input() { return *parts_.input; }
@@ -61,6 +63,7 @@ private:
     {
         return parts_.parser->position().byte + parts_.parser->pendingBytes();
     }
+    bool hasGrown();
     Status readMore(std::size_t bytesMax, std::size_t recordsMax, ParsedBatch& out);
     // Reads on from `position`, and checks that the bytes in front of it are still the same.
     Result<Found> readBehind(std::uint64_t position, std::size_t bytesMax);
@@ -71,6 +74,7 @@ private:
     Pacer pacer_;
     bool waiting_ = false;  // for a file to grow
     bool caughtUp_ = false;
+    bool keepsUnendedLine_ = false;
     Instant grewAt_;
     Instant movedAt_;  // the position
     Instant longRowSince_;

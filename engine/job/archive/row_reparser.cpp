@@ -104,9 +104,8 @@ Status RowReparser::parseWithHeader(std::span<const RecordView> rows, const RowO
     for (; row < out.records.size() && header.empty(); ++row)
         if (out.records.kinds[row] == RecordKind::kHeader) header = out.records.raw[row];
     if (header.empty() || !isOfSet(origin)) return {};
-    const std::vector<std::string> missing = parser->missingColumns();
-    std::erase_if(inNoFile_.try_emplace(front.source, missing).first->second,
-                  [&](const auto& name) { return !std::ranges::count(missing, name); });
+    if (const std::vector<std::string> missing = parser->missingColumns(); !missing.empty())
+        lackedColumns_.try_emplace(front.source, missing.front(), origin.name);
     return {};
 }
 
@@ -166,10 +165,11 @@ Status RowReparser::parse(std::span<const RecordView> rows, RowOrigin& origin, P
 
 Status RowReparser::finish() const
 {
-    for (const auto& [source, columns] : inNoFile_) {
-        if (columns.empty() || dialectOf(request_.wanted, source)->unionByName) continue;
-        return Error{Errc::kInvalid, "csv column '" + columns.front()
-                                         + "' not found: no file has it: check its spelling"};
+    for (const auto& [source, lacked] : lackedColumns_) {
+        if (dialectOf(request_.wanted, source)->unionByName) continue;
+        return Error{Errc::kInvalid, "csv column '" + lacked.first + "' not found in "
+                                         + lacked.second + ": check its spelling"
+                                         + kUnionByNameHint};
     }
     request_.progress.complete = true;
     return {};

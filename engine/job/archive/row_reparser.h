@@ -58,7 +58,8 @@ private:
     // By source and header.
     std::map<std::pair<std::size_t, Bytes>, std::unique_ptr<RecordParser>> parsers_;
     // By source, the columns that every file so far lacks.
-    std::map<std::size_t, std::vector<std::string>> inNoFile_;
+    // By source: the first column that a file lacks, and that file.
+    std::map<std::size_t, std::pair<std::string, std::string>> lackedColumns_;
     Offset nextExpected_;
     bool mixesPartitions_ = false;
 };

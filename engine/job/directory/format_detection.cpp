@@ -101,6 +101,17 @@ std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data
     return messages;
 }
 
+Status checkSampledNumbers(const StreamSchema& schema)
+{
+    for (std::size_t i = 0; i < std::max<std::size_t>(1, schema.sources.size()); ++i) {
+        const Result<DetectedForms> found = sampleSource(schema, i);
+        if (found.ok() && found->refusal)
+            return Error{Errc::kInvalid, found->doubts[*found->refusal]}.during(
+                schema.sources.empty() ? schema.source : schema.sources[i].uri);
+    }
+    return {};
+}
+
 std::uint64_t bytesOfFiles(const std::string& path)
 {
     const Result<std::vector<FileFacts>> files = filesOfPattern(*makePosixFileTree(), path);

@@ -18,6 +18,9 @@ bool startsNewJob(Disk& disk, const std::string& data);
 std::vector<std::string> detectSourceFormats(Disk& disk, const std::string& data,
                                              StreamSchema& schema);
 
+// kInvalid if a sample of the files of a flag-defined job has numbers with two readings.
+Status checkSampledNumbers(const StreamSchema& schema);
+
 // The stored size of the files that `path` matches. 0 if they cannot be listed.
 std::uint64_t bytesOfFiles(const std::string& path);
 

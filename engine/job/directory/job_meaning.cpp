@@ -20,7 +20,7 @@ using DialectWords = std::vector<std::string>;
 bool mayChangeBetweenRuns(const std::string& word)
 {
     return word.starts_with("time-year=") || word.starts_with("union-by-name=")
-           || word.starts_with("max-future=");
+           || word.starts_with("max-future=") || word.starts_with("allow-copies=");
 }
 
 void inheritDetected(DialectWords& wanted, const DialectWords& stored)
@@ -59,6 +59,7 @@ auto meaningOfSource(const StreamSchema& own, Dialect dialect)
     dialect.timeYear.clear();
     dialect.futureMaxMs.reset();
     dialect.unionByName = dialect.delimiterGiven = false;
+    dialect.allowsCopies = dialect.decimalGiven = false;
     std::ranges::sort(dialect.nulls);
     std::vector<std::pair<std::string, std::string>> lets;
     lets.reserve(own.lets.size());

@@ -18,6 +18,7 @@
 #include "engine/server/partition/partition_copies.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/predecessor.h"
+#include "engine/server/sql/column_inference.h"
 
 #include <thread>
 
@@ -189,6 +190,7 @@ Status checkEditing(const NextGeneration& next, ChangePlan& plan)
             error.reason = ErrorReason::kDifferentJob;
         return error;
     }
+    if (edit.changesTables()) FS_TRY_STATUS(checkNumberForms(options.edge.schema));
     FS_TRY_STATUS(checkEditedTables(disk, edit, *options.edge.doors, uris));
     FS_TRY_STATUS(planStoredInput(next, uris, plan));
     for (const SinkUri& sink : sinks.filled)

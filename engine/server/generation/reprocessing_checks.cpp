@@ -18,6 +18,7 @@
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/machine/cluster_client.h"
 #include "engine/server/partition/partition_options.h"
+#include "engine/server/sql/column_inference.h"
 
 #include <filesystem>
 
@@ -260,6 +261,8 @@ Status checkReprocessing(const NextGeneration& next, ChangePlan& plan)
 {
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
     FS_TRY_STATUS(checkInput(next, job.edge.schema, plan));
+    FS_TRY(const EngineHostOptions wanted, partitionedJobOptions(next.words, next.roster));
+    FS_TRY_STATUS(checkNumberForms(wanted.edge.schema));
     return checkSinkRewrites(next, plan);
 }
 

@@ -6,6 +6,7 @@
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
 #include "engine/job/directory/sink_check.h"
+#include "engine/server/sql/column_inference.h"
 
 #include <algorithm>
 
@@ -64,6 +65,8 @@ ServerAnswers tryServers(const Roster& roster, const EngineHostOptions& job, boo
 
 ServerAnswers trySinks(const Roster& roster, const EngineHostOptions& job, ServerAnswers answers)
 {
+    if (const Status numbers = checkNumberForms(job.edge.schema); !numbers.ok())
+        answers.refusals.push_back(numbers.error());
     PosixDisk disk;
     // One at a time, so that an unreachable sink does not hide another's refusal.
     SinkSettings settings = sinkSettingsOf(job);

@@ -11,7 +11,7 @@ struct ServerAnswers {
 
 // Blocks for seconds. `sinksAreNew`: the cluster does not take over a run that has written them.
 ServerAnswers tryServers(const Roster& roster, const EngineHostOptions& job, bool sinksAreNew);
-// Only the sinks, which are new.
+// Only what concerns a new job: its sinks, and the numbers in its files.
 ServerAnswers trySinks(const Roster& roster, const EngineHostOptions& job,
                        ServerAnswers answers = {});
 

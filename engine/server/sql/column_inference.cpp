@@ -6,10 +6,13 @@
 #include "engine/common/model/rows/output_layout.h"
 #include "engine/connectors/parquet/parquet_dataset.h"
 #include "engine/job/directory/format_detection.h"
+#include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/result_types.h"
 #include "engine/query/pipeline/scalar/value_text.h"
+#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/sql_words.h"
+#include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/query/pipeline/table/table_options.h"
 #include "engine/query/sql/compile.h"
 #include "engine/server/sql/database_tables.h"
@@ -253,6 +256,24 @@ std::vector<std::string> notesOnLookup(const sql::LookupStep& lookup)
     for (std::string& note : notes)
         note.insert(0, "table " + printable(lookup.table) + ": ");
     return notes;
+}
+
+Status checkNumberForms(const StreamSchema& schema)
+{
+    FS_TRY(const JobDescription job, describeJob(schema));
+    if (job.storedPlan.empty()) return checkSampledNumbers(schema);
+    FS_TRY(sql::Plan plan, sql::decodePlan(job.storedPlan));
+    const auto check = [](const std::string& name, const DetectedForms& forms) -> Status {
+        if (!forms.refusal) return {};
+        return Error{Errc::kInvalid, forms.doubts[*forms.refusal]}.during("table "
+                                                                          + printable(name));
+    };
+    for (const sql::SourceTable& table : plan.sources)
+        FS_TRY_STATUS(check(table.name, inspectTable(table).forms));
+    for (const sql::LookupStep* const lookup : sql::lookupsOf(plan))
+        if (const auto found = inspectFiles(lookup->options, lookup->columns); found.ok())
+            FS_TRY_STATUS(check(lookup->table, found->forms));
+    return {};
 }
 
 }  // namespace foreshard

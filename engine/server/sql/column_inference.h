@@ -28,5 +28,8 @@ std::string writtenColumn(const sql::Field& column);
 std::vector<std::string> notesOnTable(const sql::SourceTable& table, const InspectedTable& found);
 // The numbers and dates of a lookup file that could be read in two ways.
 std::vector<std::string> notesOnLookup(const sql::LookupStep& lookup);
+// For a new job of any kind. kInvalid if a sample of its files has numbers such as 15.000, which
+// would be misread without any sign of it. The error names the options.
+Status checkNumberForms(const StreamSchema& schema);
 
 }  // namespace foreshard

@@ -18,8 +18,8 @@ constexpr DialectOption kOptions[] = {
     {"escape", "CHAR", "csv: escape character, such as \\ in \"a \\\" b\""},
     {"no-header", nullptr, "csv: the first line is data; the fields are named column1, column2..."},
     {"columns", "LIST", "csv: comma-separated names for all columns, replacing the header's"},
-    {"union-by-name", nullptr,
-     "csv: a column that a file lacks is NULL; the default for a folder or pattern"},
+    {"union-by-name", nullptr, "csv, parquet: a column that a file lacks is NULL, and no error"},
+    {"allow-copies", nullptr, "also read a file whose rows repeat those of another file"},
     {"empty-rows", "skip|keep", "csv: ignore rows of bare delimiters (default), or keep them"},
     {"record-start", "REGEX",
      "lines: a matching line starts a record, which extends to the next match"},
@@ -94,6 +94,7 @@ Status readOption(const std::string& name, const std::string& value, Dialect& di
                                                        {"time-zone", &dialect.timeZone},
                                                        {"time-year", &dialect.timeYear}};
     dialect.delimiterGiven = dialect.delimiterGiven || name == "delimiter";
+    dialect.decimalGiven = dialect.decimalGiven || name == "decimal";
     if (name == "delimiter") return readCharacter(name, value, dialect.delimiter);
     if (name == "max-future") return readFutureMax(value, dialect);
     if (name == "empty-rows") {
@@ -110,6 +111,8 @@ Status readOption(const std::string& name, const std::string& value, Dialect& di
         dialect.header = value == "false";
     else if (name == "union-by-name")
         dialect.unionByName = value != "false";
+    else if (name == "allow-copies")
+        dialect.allowsCopies = value != "false";
     else if (name == "columns")
         dialect.columns = columnsIn(value);
     else if (name == "null")

@@ -23,6 +23,7 @@ struct Dialect {
     bool padded = false;         // blanks around an unquoted field are not part of it
     std::optional<bool> skipsEmptyRows;  // of bare delimiters; by default only in jobs of flags
     bool unionByName = false;    // a column that the header lacks is NULL
+    bool allowsCopies = false;   // the files of a set may repeat each other
     // Of lines: an expression that the first line of every record matches.
     std::string recordStart;
     std::string comment;   // lines that begin so are no rows
@@ -30,6 +31,7 @@ struct Dialect {
 
     std::vector<std::string> nulls;  // texts that stand for no value
     char decimal = '.';
+    bool decimalGiven = false;
     std::string thousands;
     std::vector<std::string> timeFormats;  // the first one that fits counts
     std::string timeZone;                  // of times that name none; empty: UTC
@@ -45,6 +47,10 @@ struct Dialect {
         return hasPlainNumbers() && nulls.empty() && timeFormats.empty() && timeZone.empty();
     }
 };
+
+// Ends the error about a file of a set that lacks a column.
+inline constexpr const char* kUnionByNameHint =
+    "; to read a missing column as NULL, set union_by_name = 'true' or --union-by-name";
 
 // One of the words, for a command line.
 struct DialectOption {

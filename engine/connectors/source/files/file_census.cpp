@@ -21,7 +21,9 @@ Result<FileCensus::Outcome> FileCensus::take(const Rules& rules, FileTree& tree,
     census.findFamilies();
     census.followDeviceChanges();
     census.followMarks();
+    census.foreign_.follow(census.paths_);
     census.placeOthers();
+    census.outcome_.foreignNews = census.foreign_.news();
     return std::move(census.outcome_);
 }
 
@@ -242,8 +244,17 @@ Result<bool> FileCensus::examine(Listed& one)
 {
     FS_TRY(Bytes text, shelf_.peek(one.file));
     one.head = shelf_.headOf(text);
-    const bool unassigned = rules_.share && !shelf_.hasFinalHead(text);
-    if (rules_.share && !rules_.share->owns(one.file, unassigned ? FileHead{} : one.head))
+    bool unassigned = rules_.share && !shelf_.hasFinalHead(text);
+    if (unassigned && !rules_.finishAtEnd && shelf_.rowsBegin(text) < text.size()) {
+        // Its only row lacks a line break. The file keeps its partition if one is added.
+        one.head = shelf_.headWithLineEnd(text);
+        unassigned = !one.head.hasRow() || !shelf_.isAbandoned(one.file);
+    } else if (unassigned) {
+        one.head.firstRow = {};
+    }
+    // An incomplete first line is still in the decoder, so its partition is not known yet.
+    const bool isUndecided = text.empty() && !rules_.finishAtEnd;
+    if (rules_.share && (isUndecided ? !rules_.share->owns({}) : !isOwn(one, !unassigned)))
         return false;
     const auto controls =
         std::count_if(text.begin(), text.end(), [](char c) { return c > 1 && c < 9; });
@@ -277,6 +288,15 @@ Result<bool> FileCensus::examine(Listed& one)
         if (adopted) return false;
     }
     return true;
+}
+
+bool FileCensus::isOwn(const Listed& one, bool hasFinalHead)
+{
+    if (rules_.share->owns(one.head)) return true;
+    if (hasFinalHead && !rules_.follow && replacesReadFile(one)) return false;
+    rules_.share->noteForeign(one.file, hasFinalHead);
+    if (hasFinalHead) foreign_.note({one.file, one.family, one.head});
+    return false;
 }
 
 Result<bool> FileCensus::isCopy(const Listed& one, BytesView text) const
@@ -329,8 +349,53 @@ Result<bool> FileCensus::adopt(Number number, Listed& one, BytesView text)
     if (one.rotated()) historyEndsNs_ = one.file.modifiedNs;
     mark.finished = mark.missing = mark.cut = mark.superseded = mark.gone = false;
     ledger_.change(number) = std::move(mark);
+    foreign_.forget(one.file.path);
     one.claimed = true;
     outcome_.changed.push_back(number);
+    return true;
+}
+
+bool FileCensus::replacesReadFile(const Listed& one)
+{
+    for (const Number number : relativesOf(one)) {
+        const FileMark& mark = ledger_.at(number);
+        if (!mark.missing || mark.superseded || mark.file.path != one.file.path) continue;
+        // To read a long file again that is nearly the same would count most of it twice.
+        const bool edited = one.like == number && mark.head.isFull() && one.head.isFull();
+        if (!edited && (rules_.follow || mark.gone || mark.byte == 0)) continue;
+        const Error error = edited ? Error{Errc::kStale, one.file.path
+            + " was edited or truncated before line " + std::to_string(mark.line + 1)
+            + ", the current read position: its rows would be counted twice: restore its "
+              "previous content, or move it to another "
+              "folder"} : changedError(one.file.path, 0, mark.byte);
+        outcome_.edited = {error, one.file.size};
+        return true;
+    }
+    return false;
+}
+
+bool FileCensus::repeatsReadFile(const FileMark& fresh)
+{
+    const FileFacts& file = fresh.file;
+    const Error edited =
+        Error{Errc::kStale, file.path + " was edited or replaced after it was read: "
+                                        "its rows would be counted twice"}
+            .withAdvice("restore its previous content, and give a file with new rows a new name");
+    if (!rules_.follow && foreign_.replacedAt(file.path) != nullptr) {
+        outcome_.edited = {edited, file.size};
+        return true;
+    }
+    if (shelf_.dialect().allowsCopies) return false;
+    if (!copies_) copies_.emplace(shelf_, ledger_, rules_.follow);
+    const Result<std::optional<std::string>> original = copies_->originalOf(fresh);
+    if (original.ok() && !*original) return false;
+    if (original.ok())
+        outcome_.edited = {**original == file.path ? edited : copyError(file.path, **original),
+                           file.size};
+    else if (original.error().code == Errc::kNotFound)
+        outcome_.settled = false;
+    else
+        outcome_.unreadable = original.error();
     return true;
 }
 
@@ -339,27 +404,20 @@ void FileCensus::admit(const Listed& one)
     const bool like = one.like && ledger_.at(*one.like).missing;
     // As logrotate leaves a file that it is about to remove.
     const bool shredded = one.binary && one.rotated() && byFamily_.contains(one.family);
-    for (const Number number : relativesOf(one)) {
-        const FileMark& mark = ledger_.at(number);
-        if (!mark.missing || mark.superseded || mark.file.path != one.file.path) continue;
-        // To read a long file again that is nearly the same would count most of it twice.
-        const bool edited = one.like == number && mark.head.isFull() && one.head.isFull();
-        if (edited || (!rules_.follow && !mark.gone && mark.byte > 0)) {
-            const Error error = edited ? Error{Errc::kStale, one.file.path
-                + " was edited or truncated before line " + std::to_string(mark.line + 1)
-                + ", the current read position: its rows would be counted twice: restore its "
-                  "previous content, or move it to another "
-                  "folder"} : changedError(one.file.path, 0, mark.byte);
-            outcome_.edited = {error, one.file.size};
-            return;
-        }
-        ledger_.change(number).superseded = true;
-    }
+    if (replacesReadFile(one)) return;
     FileMark mark{one.file, one.family, one.head};
     const bool history = rules_.first && !one.matches && one.file.modifiedNs < historyEndsNs_;
     // Reading had come further in the original than its copy goes.
     mark.skipped = history || shredded || (like && one.shorter && one.rotated());
+    if (!mark.skipped && repeatsReadFile(mark)) return;
+    for (const Number number : relativesOf(one)) {
+        const FileMark& old = ledger_.at(number);
+        if (old.missing && !old.superseded && old.file.path == one.file.path)
+            ledger_.change(number).superseded = true;
+    }
+    foreign_.forget(one.file.path);
     outcome_.changed.push_back(ledger_.add(std::move(mark)));
+    if (copies_) copies_->add(outcome_.changed.back());
 }
 
 }  // namespace foreshard

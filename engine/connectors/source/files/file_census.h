@@ -6,8 +6,10 @@
 // Files change while they are looked at. So nothing is concluded from a path that no longer leads
 // to the file that was listed, and a file is tested for being a copy before its original is tested
 // for being cut: whenever the cut comes, one of the two sees it.
+#include "engine/connectors/source/files/file_copies.h"
 #include "engine/connectors/source/files/file_names.h"
 #include "engine/connectors/source/files/file_reader.h"
+#include "engine/connectors/source/files/foreign_files.h"
 #include "engine/connectors/source/shares/file_share.h"
 
 #include <optional>
@@ -40,8 +42,9 @@ public:
         std::vector<FileLedger::Number> changed;  // grown, new, missing or in another file
         std::vector<LeftOut> leftOut;
         std::optional<Error> unreadable;
-        // A file that cannot be gone on with, unless it is just being written anew; and its size.
+        // A file that was edited or is a copy, unless it is just being written anew; and its size.
         std::optional<std::pair<Error, std::uint64_t>> edited;
+        std::optional<FileLedger::Number> foreignNews;  // see ForeignFiles::news()
     };
 
     // kInvalid: too many files; else what the tree says.
@@ -65,7 +68,7 @@ private:
     };
 
     FileCensus(const Rules& rules, FileShelf& shelf, FileLedger& ledger)
-        : rules_(rules), shelf_(shelf), ledger_(ledger)
+        : rules_(rules), shelf_(shelf), ledger_(ledger), foreign_(ledger)
     {
     }
     Status list(FileTree& tree);
@@ -82,14 +85,21 @@ private:
     void placeOthers();
     // True: it is something new, as far as the other files say.
     Result<bool> examine(Listed& one);
+    // False: the file is another partition's.
+    bool isOwn(const Listed& one, bool hasFinalHead);
     Result<bool> isCopy(const Listed& one, BytesView text) const;
     std::vector<Number> relativesOf(const Listed& one) const;
     Result<bool> adopt(Number number, Listed& one, BytesView text);
+    // Notes why the file cannot be read in place of the one that had its path.
+    bool replacesReadFile(const Listed& one);
+    bool repeatsReadFile(const FileMark& fresh);
     void admit(const Listed& one);
 
     const Rules& rules_;
     FileShelf& shelf_;
     FileLedger& ledger_;
+    ForeignFiles foreign_;
+    std::optional<FileCopies> copies_;
     std::map<FileId, Listed> listed_;
     std::map<std::string, FileId> paths_;
     std::string folders_;

@@ -7,6 +7,7 @@
 #include "engine/common/wire/little_endian.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace foreshard {
 namespace {
@@ -22,6 +23,7 @@ constexpr std::size_t kRowBytesMax = 1024;
 constexpr unsigned kGoneBit = 1;
 constexpr unsigned kLatestBit = 2;
 constexpr unsigned kUnmergedBit = 4;
+constexpr unsigned kForeignBit = 8;
 
 template <class Mark, class Visit>
 void forMembers(Mark& m, Visit visit)
@@ -46,7 +48,8 @@ void write(Bytes& out, FileLedger::Number number, const FileMark& mark)
     });
     const bool hasLatest = mark.latestMs != kNoTime;
     out += static_cast<char>((mark.gone ? kGoneBit : 0) | (hasLatest ? kLatestBit : 0)
-                             | (mark.unmerged ? kUnmergedBit : 0));
+                             | (mark.unmerged ? kUnmergedBit : 0)
+                             | (mark.foreign ? kForeignBit : 0));
     if (hasLatest) appendNumber(out, mark.latestMs);
     if (!mark.unmerged) return;
     appendNumber(out, mark.unmerged->byte);
@@ -68,6 +71,7 @@ std::pair<FileLedger::Number, FileMark> read(NumberReader& in)
     });
     const unsigned bits = in.take<std::uint8_t>();
     mark.gone = (bits & kGoneBit) != 0;
+    mark.foreign = (bits & kForeignBit) != 0;
     if ((bits & kLatestBit) != 0) mark.latestMs = in.take<std::int64_t>();
     if ((bits & kUnmergedBit) == 0) return {number, mark};
     mark.unmerged = FileMark::Unmerged{in.take<std::uint64_t>(), in.take<std::uint64_t>(),
@@ -154,28 +158,40 @@ Status FileLedger::readMarks(BytesView bytes)
     for (NumberReader in(bytes); !in.rest().empty();) {
         auto [number, mark] = read(in);
         if (!in.ok()) return damagedSourceFile(kWhat);
-        change(number) = std::move(mark);
+        storesForeign_ = storesForeign_ || mark.foreign;
+        put(number, std::move(mark));
     }
     return {};
 }
 
 FileMark& FileLedger::change(Number number)
 {
-    changed_.insert(number);
-    return marks_[number];
+    const auto foreign = foreign_.find(number);
+    if (foreign == foreign_.end() || storesForeign_) changed_.insert(number);
+    return foreign != foreign_.end() ? foreign->second : marks_[number];
+}
+
+void FileLedger::put(Number number, FileMark mark)
+{
+    // The number of a forgotten mark may be used again for one of the other kind.
+    (mark.foreign ? marks_ : foreign_).erase(number);
+    if (mark.foreign) foreign_[number];
+    change(number) = std::move(mark);
 }
 
 FileLedger::Number FileLedger::add(FileMark mark)
 {
-    const Number number = marks_.empty() ? 1 : marks_.rbegin()->first + 1;
-    change(number) = std::move(mark);
+    const auto lastOf = [](const auto& all) { return all.empty() ? 0 : all.rbegin()->first; };
+    const Number number = std::max(lastOf(marks_), lastOf(foreign_)) + 1;
+    put(number, std::move(mark));
     return number;
 }
 
 Result<Bytes> FileLedger::cursor(Number current)
 {
     // By now the cursors have cost about as much as writing all marks does.
-    if (changed_.size() > kChangedMin && changed_.size() * changed_.size() > 2 * marks_.size()) {
+    const std::size_t all = marks_.size() + foreign_.size();
+    if (changed_.size() > kChangedMin && changed_.size() * changed_.size() > 2 * all) {
         const Status saved = saveAll(current);
         if (!saved.ok() && saved.error().code != Errc::kNoSpace) return saved.error();
     }
@@ -191,17 +207,21 @@ Status FileLedger::saveAll(Number current)
 {
     Bytes body;
     appendNumber(body, generation_ + 1);
-    std::size_t gone = 0;
     std::vector<Number> forgotten;
-    for (auto it = marks_.rbegin(); it != marks_.rend(); ++it) {
-        if (it->second.gone && !it->second.unmerged && it->first != current && ++gone > kGoneKept)
-            forgotten.push_back(it->first);
-        else
-            write(body, it->first, it->second);
+    for (const auto* marks : {&marks_, &foreign_}) {
+        std::size_t gone = 0;
+        for (const auto& [number, mark] : std::views::reverse(*marks)) {
+            if (mark.gone && !mark.unmerged && number != current && ++gone > kGoneKept)
+                forgotten.push_back(number);
+            else if (!mark.foreign || storesForeign_)
+                write(body, number, mark);
+        }
     }
     FS_TRY_STATUS(disk_.writeWhole(pathOf(generation_ + 1), sealSourceFile(kMagic, body)));
-    for (const Number number : forgotten)
+    for (const Number number : forgotten) {
         marks_.erase(number);
+        foreign_.erase(number);
+    }
     ++generation_;
     changed_.clear();
     return {};

@@ -50,6 +50,7 @@ struct FileMark {
     bool cut = false;         // its path leads to something else
     bool superseded = false;  // another content has taken its path
     bool gone = false;        // missing for good; what that may have cost was said
+    bool foreign = false;     // another partition reads it; only `file`, `head` and `gone` count
 
     // Where files are merged by event time, rows are read before they enter the stream.
     struct Unmerged {
@@ -70,6 +71,7 @@ struct FileMark {
 class FileLedger {
 public:
     using Number = std::uint64_t;  // grows with every mark
+    static constexpr std::uint32_t kForeignMarksFormat = 6;
 
     // `disk` outlives it. `source`: which of several.
     FileLedger(Disk& disk, DataDirectory data, std::size_t source = 0)
@@ -88,7 +90,16 @@ public:
     }
 
     const std::map<Number, FileMark>& marks() const { return marks_; }
-    const FileMark& at(Number number) const { return marks_.at(number); }
+    // The files of other partitions, by which an edit that moves a file to this one is noticed.
+    const std::map<Number, FileMark>& foreignMarks() const { return foreign_; }
+    // Without this call, those are not stored: see kForeignMarksFormat.
+    void storeForeignMarks() { storesForeign_ = true; }
+    bool storesForeignMarks() const { return storesForeign_; }
+    // These three are for marks of both kinds.
+    const FileMark& at(Number number) const
+    {
+        return foreign_.contains(number) ? foreign_.at(number) : marks_.at(number);
+    }
     FileMark& change(Number number);
     Number add(FileMark mark);
     // For a batch with records of `current`. May write a file, and forget marks that are gone.
@@ -98,6 +109,7 @@ public:
 
 private:
     Status readMarks(BytesView bytes);
+    void put(Number number, FileMark mark);
     Status saveAll(Number current);
     std::string pathOf(std::uint64_t generation) const;
 
@@ -105,6 +117,8 @@ private:
     DataDirectory data_;
     std::size_t source_;
     std::map<Number, FileMark> marks_;
+    std::map<Number, FileMark> foreign_;
+    bool storesForeign_ = false;
     std::set<Number> changed_;      // since that file was written
     std::uint64_t generation_ = 0;  // of that file; 0: there is none
 };

@@ -1,7 +1,5 @@
 #include "engine/connectors/source/files/file_reader.h"
 
-#include "engine/connectors/source/files/file_names.h"
-
 #include <algorithm>
 
 namespace foreshard {
@@ -20,6 +18,7 @@ FileHead headWith(const RecordParser& parser, BytesView text)
 Result<ParsedBatch> FileReader::read(FileMark& mark, std::size_t bytesMax, std::size_t recordsMax,
                                      Instant now)
 {
+    source_->keepUnendedLine(mark.rotated() || mark.missing);
     FS_TRY(Source::Batch batch, source_->take(bytesMax, recordsMax, now));
     FS_TRY_STATUS(pass(mark, batch.parsed));
     return std::move(batch.parsed);
@@ -69,14 +68,9 @@ Result<FileShelf> FileShelf::make(const SourceRequest& request, RecordFormatKind
     shelf.format_ = format;
     shelf.help_ = request.help;
     shelf.finishAtEnd_ = request.finishAtEnd;
-    FS_TRY(const Dialect dialect, dialectOf(request.schema, shelf.source()));
-    shelf.decoding_ = {dialect.encoding, true};
+    FS_TRY(shelf.dialect_, dialectOf(request.schema, shelf.source()));
+    shelf.decoding_ = {shelf.dialect_.encoding, true};
     FS_TRY(shelf.headers_, makeParser(request.schema, format, shelf.source()));
-    FS_TRY(const SourceUri uri, parseSourceUri(request.schema.source));
-    shelf.addedUnion_ = format == RecordFormatKind::kCsv && dialect.detectsLayout
-                        && !dialect.unionByName
-                        && FilePattern::of(*request.help.doors->files, uri.path).many;
-    if (shelf.addedUnion_) shelf.schema_.dialect.emplace_back("union-by-name=true");
     return shelf;
 }
 
@@ -114,29 +108,47 @@ bool FileShelf::hasFinalHead(BytesView text) const
     return text.size() >= kPeekBytes || (!inHeader && headOf(text).hasRow());
 }
 
-Status FileShelf::checkColumns(const FileLedger& ledger) const
+FileHead FileShelf::headWithLineEnd(BytesView text) const
 {
-    if (!addedUnion_) return {};
-    std::optional<std::vector<std::string>> nowhere;
-    Status refusal;
-    for (const auto& [number, mark] : ledger.marks()) {
-        // A file that cannot be read is reported when its turn comes.
-        const Result<Bytes> text = peek(mark.file);
-        const Bytes header = text.ok() ? text->substr(0, headers_->headerLength(*text)) : "";
-        FS_TRY(const auto parser, makeParser(schema_, format_, source()));
-        if (header.empty() || !parser->resumeAt({}, header, Before::kLineEnd).ok()) continue;
-        const std::vector<std::string> missing = parser->missingColumns();
-        if (!nowhere) nowhere = missing;
-        std::erase_if(*nowhere,
-                      [&](const auto& name) { return !std::ranges::count(missing, name); });
-        if (nowhere->empty()) return {};
-        if (missing.size() > nowhere->size() && !refusal.ok()) continue;
-        StreamSchema strict = schema_;
-        strict.dialect.pop_back();
-        FS_TRY(const auto strictParser, makeParser(strict, format_, source()));
-        refusal = strictParser->resumeAt({}, header, Before::kLineEnd).during(mark.file.path);
-    }
-    return refusal;
+    const char* const end = text.contains("\r\n") && !text.ends_with('\r') ? "\r\n" : "\n";
+    return {headOf(Bytes(text) + end).firstRow, headOf(text).all};
+}
+
+std::size_t FileShelf::rowsBegin(BytesView text) const
+{
+    if (!headers_->needsHeader() || !dialect_.header) return 0;
+    const std::size_t length = headers_->headerLength(text);
+    return length == 0 ? text.size() : length;
+}
+
+bool FileShelf::isAbandoned(const FileFacts& file) const
+{
+    const auto text = textOf(file);
+    return text.ok() && readExactly(**text, 0, kPeekBytes).ok() && (*text)->isAbandoned();
+}
+
+Status FileShelf::checkBeginsWith(const FileFacts& file, FileMark mark)
+{
+    constexpr FileLedger::Number kOfNoMark = 0;
+    mark.file = file;
+    FS_TRY_STATUS(open(kOfNoMark, mark));
+    close(kOfNoMark);
+    return {};
+}
+
+Error FileShelf::explained(const Error& error, const FileFacts& file) const
+{
+    if (format_ != RecordFormatKind::kCsv || dialect_.unionByName) return error;
+    StreamSchema tolerant = schema_;
+    tolerant.dialect.emplace_back("union-by-name=true");
+    const Result<Bytes> text = peek(file);
+    const auto parser = makeParser(tolerant, format_, source());
+    if (!text.ok() || !parser.ok()) return error;
+    const Bytes header = text->substr(0, headers_->headerLength(*text));
+    if (!(*parser)->resumeAt({}, header, Before::kLineEnd).ok()
+        || (*parser)->missingColumns().empty())
+        return error;
+    return error.withSuffix(kUnionByNameHint);
 }
 
 Result<FileReader*> FileShelf::open(FileLedger::Number number, const FileMark& mark)

@@ -45,8 +45,18 @@ public:
     FileHead headOf(BytesView text) const;
     // FileHead::firstRow of what peek() has returned stays the same when the file grows.
     bool hasFinalHead(BytesView text) const;
-    // A file may lack a column that another one has. kInvalid: no file has it.
-    Status checkColumns(const FileLedger& ledger) const;
+    // The head that `text` will have once its only row, which lacks a line break, has one.
+    FileHead headWithLineEnd(BytesView text) const;
+    // Where the rows begin, after any header.
+    std::size_t rowsBegin(BytesView text) const;
+    bool isAbandoned(const FileFacts& file) const;
+    // Whether `file` begins with all that was read of the mark. kStale, kGap: as for open().
+    Status checkBeginsWith(const FileFacts& file, FileMark mark);
+    Result<std::unique_ptr<TextInput>> textOf(const FileFacts& file) const;
+    RecordFormatKind format() const { return format_; }
+    const Dialect& dialect() const { return dialect_; }
+    // Adds the remedy if that is the error of a file which lacks a column.
+    Error explained(const Error& error, const FileFacts& file) const;
     // Compares all in front of the mark; only then it replaces the reader that was there.
     // kStale, kGap: the file holds something else, or less. kNotFound as above.
     Result<FileReader*> open(FileLedger::Number number, const FileMark& mark);
@@ -62,13 +72,12 @@ public:
     }
 
 private:
-    Result<std::unique_ptr<TextInput>> textOf(const FileFacts& file) const;
     void evict(FileLedger::Number number);
     void makeRoom();
     std::size_t source() const { return help_.only.value_or(0); }
 
     StreamSchema schema_;
-    bool addedUnion_ = false;  // the last word of schema_.dialect is not the job's
+    Dialect dialect_;
     RecordFormatKind format_ = RecordFormatKind::kLines;
     SourceHelp help_;
     bool finishAtEnd_ = false;

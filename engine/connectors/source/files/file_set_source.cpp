@@ -25,10 +25,20 @@ constexpr Nanos kLookPerFile = 100us;
 constexpr Nanos kSightEvery = 100ms;
 constexpr Nanos kMayComeBack = 1s;
 constexpr Nanos kWriterHasLeft = 5s;  // a file that was rotated or removed, and has not grown
-constexpr Nanos kRowAbandoned = 10s;
+constexpr Nanos kRowMayBeAbandoned = 10s;  // see WrittenFile
+constexpr Nanos kRowAbandoned = 15s;
 constexpr Nanos kTryAgain = 30s;
 constexpr std::size_t kTurnsPerBatch = 2048;
 constexpr std::size_t kSmallFileShare = 16;  // of a batch; a larger file starts its own
+
+// A cursor becomes durable only with a record.
+void appendEmptyRecord(ParsedBatch& parsed, std::uint64_t line)
+{
+    RecordView note;
+    reject(note, RejectReason::kComment);
+    parsed.records.append(note);
+    parsed.lines = {line};
+}
 
 class FileSetSource final : public Source {
 public:
@@ -85,6 +95,7 @@ private:
     Result<ParsedBatch> readFile(Turn turn, std::size_t bytesMax, std::size_t recordsMax,
                                  Instant now);
     ParsedBatch giveUp(Number number);
+    Result<ParsedBatch> storeForeignNews();
     SourceSight sight(Instant now);
     void markAbandonedRows(SourceSight& sight, Instant now);
 
@@ -103,6 +114,7 @@ private:
     std::optional<Instant> lookedAt_;
     bool hinted_ = false;
     bool mustLook_ = false;  // before a missing file is given up
+    std::optional<Number> foreignNews_;  // not in any cursor yet
     Instant editedAt_;
     Instant nextSight_;
     std::map<std::pair<std::string, std::uint64_t>, Instant> incompleteSince_;  // by path and size
@@ -122,6 +134,10 @@ Result<Source::Batch> FileSetSource::read(std::size_t bytesMax, Instant now)
     batch.due = pacer_.due(now);
     FS_TRY(batch.parsed,
            merge_ ? readMerged(bytesMax, recordsMax, now) : readInTurn(bytesMax, recordsMax, now));
+    if (!batch.parsed.records.empty()) foreignNews_.reset();
+    if (foreignNews_ && !merge_ && !rules_.finishAtEnd && recordsMax > 0) {
+        FS_TRY(batch.parsed, storeForeignNews());
+    }
     batch.timesChecked = merge_.has_value();
     if (merge_ && !mustLook_) batch.times = {merge_->time()};
     if (!merge_ && !round_.empty()) batch.times = {{.behind = true}};
@@ -193,9 +209,7 @@ Status FileSetSource::look(Instant now)
     if (rules_.first && rules_.follow && outcome.settled && outcome.folderThere
         && position_.byte == 0)
         FS_TRY_STATUS(ledger_.saveBeginning());
-    // A column may exist only in the files of other partitions.
-    if (position_.nextOffset == 0 && !outcome.changed.empty() && !rules_.share)
-        FS_TRY_STATUS(shelf_.checkColumns(ledger_));
+    if (outcome.foreignNews && ledger_.storesForeignMarks()) foreignNews_ = outcome.foreignNews;
     hinted_ = false;
     mustLook_ = !outcome.settled || outcome.edited;
     rules_.first = rules_.first && !outcome.settled;
@@ -233,7 +247,8 @@ bool FileSetSource::isDue(Number number, const FileMark& mark, Instant now)
     if (mark.missing) return open || rules_.finishAtEnd || quiet >= kMayComeBack;
     if (watch.failure) return quiet >= kTryAgain;
     return !watch.caughtUp || mark.mustRewind()
-           || (!rules_.finishAtEnd && (open || (mark.rotated() && quiet >= kWriterHasLeft)));
+           || (!rules_.finishAtEnd
+               && (open || quiet >= (mark.rotated() ? kWriterHasLeft : kRowMayBeAbandoned)));
 }
 
 void FileSetSource::planRound(Instant now)
@@ -266,6 +281,9 @@ Result<ParsedBatch> FileSetSource::takeTurn(std::size_t bytesMax, std::size_t re
         FileMark& changed = ledger_.change(turn.number);
         changed.missing = changed.cut = true;
     } else if (parsed.error().code != Errc::kNotFound) {
+        // Waiting does not help a file with other columns, and the results would lack its rows.
+        if (parsed.error().code == Errc::kInvalid)
+            return shelf_.explained(parsed.error(), mark.file);
         if (!mayGoOn()) return parsed;
         watches_[turn.number].failure = parsed.error();
         return ParsedBatch{};
@@ -306,14 +324,19 @@ Result<ParsedBatch> FileSetSource::readFile(Turn turn, std::size_t bytesMax, std
     mark.gone = mark.missing;  // read to its end, so nothing is lost
     if (!mark.gone) return parsed;
     watches_.erase(turn.number);
-    // Only a record makes that durable.
-    if (parsed.records.empty()) {
-        RecordView note;
-        reject(note, RejectReason::kComment);
-        parsed.records.append(note);
-        parsed.lines = {mark.line + 1};
-    }
+    if (parsed.records.empty()) appendEmptyRecord(parsed, mark.line + 1);
     return parsed;
+}
+
+Result<ParsedBatch> FileSetSource::storeForeignNews()
+{
+    const Number number = *std::exchange(foreignNews_, std::nullopt);
+    ParsedBatch parsed;
+    parsed.origin = ledger_.at(number).file.path;
+    appendEmptyRecord(parsed, 1);
+    JoinedFiles files;
+    files.add(number, std::move(parsed));
+    return files.join(ledger_, position_);
 }
 
 ParsedBatch FileSetSource::giveUp(Number number)
@@ -420,6 +443,7 @@ Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& 
     FS_TRY(FileShelf shelf, FileShelf::make(request, uri.format).during(request.schema.source));
     const std::size_t source = request.help.only.value_or(0);
     FileLedger ledger(disk, doors.dataDirectory, source);
+    if (request.dataFormat() >= FileLedger::kForeignMarksFormat) ledger.storeForeignMarks();
     FS_TRY_STATUS(ledger.load(at.cursor));
     if (at.cursor.empty() && at.byte > 0) {
         if (at.hash == 0)

@@ -7,8 +7,8 @@
 //
 // With `follow`, rotated forms of the names count as well, but for those that were there when the
 // stream began; and a file that holds something else is read from its start. Without, that is
-// kStale. A file that cannot be read holds up no other, once the stream has a record and is not to
-// end.
+// kStale. So is a copy of another file (file_copies.h). A file that cannot be opened holds up no
+// other, once the stream has a record and is not to end.
 #include "engine/connectors/format/source_uri.h"
 #include "engine/connectors/source/source_doors.h"
 

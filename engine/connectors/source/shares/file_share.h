@@ -17,11 +17,13 @@ public:
     // Forgets the files that the previous census did not see.
     void beginCensus() { previous_ = std::exchange(foreign_, {}); }
     // A file without a first row is partition 0's, which may read it only if it cannot grow.
-    bool owns(const FileFacts& file, const FileHead& head)
+    bool owns(const FileHead& head) const
     {
-        if (share_.owns(head.hasRow() ? SplitMix64(head.firstRow.crc).next() : 0)) return true;
-        foreign_[file.id] = {file, head.hasRow() ? kSkipsMax : 0};
-        return false;
+        return share_.owns(head.hasRow() ? SplitMix64(head.firstRow.crc).next() : 0);
+    }
+    void noteForeign(const FileFacts& file, bool hasFinalHead)
+    {
+        foreign_[file.id] = {file, hasFinalHead ? kSkipsMax : 0};
     }
     // True if the file need not be opened in this census.
     bool isKnownAsForeign(const FileFacts& file)

@@ -106,6 +106,7 @@ void nameOptions(DetectedForms& found)
                           "set decimal = ',' or thousands = ','");
         re2::RE2::Replace(&doubt, "specify --decimal , and --thousands .",
                           "set decimal = ',' and thousands = '.'");
+        re2::RE2::Replace(&doubt, "specify --decimal . or", "set decimal = '.' or");
         re2::RE2::Replace(&doubt, "specify --time-format", "set time_format =");
         re2::RE2::Replace(&doubt, ", so such rows are rejected", "");
     }
@@ -286,6 +287,7 @@ DetectedForms detectTableForms(const TableSample& sample, const Fields& declared
             numbers.insert(numbers.end(), some.begin(), some.end());
     }
     DetectedForms found = sample.layout;
+    found.isDecimalGiven = dialect.decimalGiven;
     if (dialect.timeFormats.empty()) {
         detectDates(dates, found);
         detectDates(namedDates, found);

@@ -295,7 +295,7 @@ struct FileRig {
                         std::make_shared<MountedTree>(machine),
                         "data" + std::to_string(i),
                         {},
-                        true,
+                        follows,
                         false,
                         {i, 3}};
             FS_CHECK(sim.disk().createDirectories(doors[i].dataDirectory).ok());
@@ -314,7 +314,12 @@ struct FileRig {
         int withInput = 0;
         for (std::size_t i = 0; i < sources.size(); ++i) {
             for (int left = 20; left >= 0; --left) {
-                Source::Batch batch = sources[i]->read(1U << 20U, now = now + 300ms).value();
+                Result<Source::Batch> read = sources[i]->read(1U << 20U, now = now + 300ms);
+                if (!read.ok()) {
+                    errors.push_back(read.error().message);
+                    break;
+                }
+                Source::Batch& batch = *read;
                 for (const RecordView record : batch.parsed.records)
                     if (record.kind == RecordKind::kData) ++counts[Bytes(record.key)];
                 if (!batch.parsed.records.empty()) stored[i] = batch.after;
@@ -337,6 +342,8 @@ struct FileRig {
     std::uint64_t machine = 0;
     std::map<Bytes, int> counts;
     std::set<std::string> abandoned;
+    std::vector<std::string> errors;
+    bool follows = true;
     Instant now;
 };
 
@@ -471,6 +478,7 @@ private Q_SLOTS:
             rig.append(name, "key,v\n" + name + "5,1000000000\n");
         });
         QCOMPARE(rig.counts.size(), 60U);
+        QVERIFY(rig.errors.empty());
         QVERIFY(std::ranges::all_of(rig.counts, [](auto& one) { return one.second == 1; }));
     }
 
@@ -492,15 +500,60 @@ private Q_SLOTS:
         rig.append("c.done", "unmatched,1\n");
         rename("d.csv", "reused.csv");
         std::ofstream(rig.at + "reused.csv") << "key,v\nD,1\n";
-        std::filesystem::copy(rig.at + "e.csv", rig.at + "copy.csv");
         const std::map<Bytes, int> expected{{"a", 1}, {"b", 1}, {"c", 1},     {"d", 1},
-                                            {"D", 1}, {"e", 2}, {"grown", 1}, {"unmatched", 1}};
+                                            {"D", 1}, {"e", 1}, {"grown", 1}, {"unmatched", 1}};
 
         for (int move = 0; move < 2; ++move) {
             rig.open("*.csv");
             rig.read();
             QCOMPARE(rig.counts, expected);
+            QVERIFY(rig.errors.empty());
         }
+    }
+
+    void file_thatIsEditedOrCopied_isNotReadByAnotherPartition()
+    {
+        for (int trial = 0; trial < 48; ++trial) {
+            FileRig rig;
+            rig.follows = trial % 2 == 0;
+            const bool moves = trial / 2 % 2 == 0;
+            const Bytes changed = trial / 4 % 2 == 0 ? "a" : "copy";
+            const Bytes rows = "x" + std::to_string(trial) + ",1\ny,1\n";
+            rig.append("a", "key,v\n" + rows);
+            rig.open("*");
+            rig.read();
+
+            std::ofstream(rig.at + changed) << "key,\"v\"\n" << rows;
+            if (moves) rig.open("*");
+            rig.read();
+
+            QCOMPARE(rig.counts["y"], 1);
+            QVERIFY(!rig.errors.empty());
+            QVERIFY2(rig.errors.front().contains(rig.at + changed), rig.errors.front().c_str());
+        }
+    }
+
+    void files_withoutAFinalLineBreak_areReadOnceTheyAreOld()
+    {
+        FileRig rig;
+        const auto forEach = [&rig](const std::function<void(const Bytes&)>& change) {
+            for (char c = 'a'; c < 'g'; ++c)
+                change(Bytes(1, c));
+            rig.open("*");
+            rig.read();
+        };
+        forEach([&](auto& name) {
+            rig.append(name, "key,v\n" + name + ",1");
+            std::filesystem::last_write_time(rig.at + name,
+                                             std::filesystem::last_write_time(rig.at + name) - 1h);
+        });
+        QCOMPARE(rig.counts.size(), 6U);
+
+        forEach([&](auto& name) { rig.append(name, "\n" + name + "2,1\n"); });
+
+        QCOMPARE(rig.counts.size(), 12U);
+        QVERIFY(std::ranges::all_of(rig.counts, [](auto& one) { return one.second == 1; }));
+        QVERIFY(rig.errors.empty());
     }
 
     // With another hash, an upgraded cluster would read its files again.
@@ -513,7 +566,7 @@ private Q_SLOTS:
             rig.append("a", Bytes("key,v\n") + key++ + ",1\n");
             rig.open("*");
             QCOMPARE(rig.read(), 1);
-            QVERIFY(rig.stored.at(static_cast<std::size_t>(owner - '0')).nextOffset > 0);
+            QVERIFY(rig.stored.at(static_cast<std::size_t>(owner - '0')).byte > 0);
         }
     }
 

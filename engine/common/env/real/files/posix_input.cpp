@@ -1,17 +1,23 @@
 #include "engine/common/env/real/files/posix_input.h"
 
 #include "engine/common/env/real/posix_io.h"
+#include "engine/common/env/written_file.h"
 
+#include <algorithm>
 #include <cerrno>
+#include <csignal>
+#include <ctime>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <poll.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <utility>
 
 namespace foreshard {
 namespace {
 
-class FileInput final : public Input {
+class FileInput final : public Input, public WrittenFile {
 public:
     FileInput(std::string path, UniqueFd fd) : path_(std::move(path)), fd_(std::move(fd)) {}
 
@@ -35,8 +41,35 @@ public:
         if (::stat(path_.c_str(), &there) != 0) return errno == ENOENT || errno == ENOTDIR;
         return here.st_dev != there.st_dev || here.st_ino != there.st_ino;
     }
+    bool isAbandoned() override
+    {
+        constexpr std::time_t kQuietSeconds = 10;
+        constexpr std::time_t kQuietSecondsIfUnknown = 60;
+        constexpr off_t kBufferBytes = 512;
+        const int fd = fd_.get();
+        struct stat info = {};
+        if (::fstat(fd, &info) != 0) return false;
+        // A time in the future, as an archive from another time zone leaves it, says nothing.
+        const std::time_t quiet = std::time(nullptr) - std::min(info.st_mtime, info.st_ctime);
+        if (quiet < kQuietSeconds) return false;
+        // A file without a writer gets a read lease. SIGURG is ignored if the lease is broken.
+        if (::fcntl(fd, F_SETSIG, SIGURG) == 0 && ::fcntl(fd, F_SETLEASE, F_RDLCK) == 0)
+            return ::fcntl(fd, F_SETLEASE, F_UNLCK) == 0;
+        if (errno == EAGAIN && !isOnNetwork()) return false;
+        // Another user's file allows no lease. A buffered writer stops at the end of a block.
+        return quiet >= kQuietSecondsIfUnknown && info.st_size % kBufferBytes != 0;
+    }
 
 private:
+    // These file systems also refuse a lease that their server has not delegated.
+    bool isOnNetwork() const
+    {
+        struct statfs system = {};
+        return ::fstatfs(fd_.get(), &system) == 0
+               && (system.f_type == NFS_SUPER_MAGIC || system.f_type == SMB2_SUPER_MAGIC
+                   || system.f_type == CIFS_SUPER_MAGIC);
+    }
+
     std::string path_;
     UniqueFd fd_;
 };
