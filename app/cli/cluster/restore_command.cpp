@@ -95,12 +95,13 @@ Status restoreTheRun(const RestoreFlags& flags)
     sayRestorePlan(sinks.plan());
     if (flags.job.sql.empty())
         say("no sink was compared with the backup: that needs a SQL job's --sql");
-    const std::string first = sinks.plan().sinks.blocking.empty()
-                                  ? ": "
-                                  : ", but cannot start yet: resolve the sinks above, and ";
-    say("the job is restored" + first + "continue it with `foreshard run --data " + flags.data
-        + (flags.job.sql.empty() ? "` and the job's --sql or flags"
-                                 : " --sql " + flags.job.sql + '`'));
+    const std::string next = "continue it with `foreshard run --data " + flags.data
+                             + (flags.job.sql.empty() ? "` and the job's --sql or flags"
+                                                      : " --sql " + flags.job.sql + '`');
+    if (!sinks.plan().sinks.blocking.empty())
+        return Error{Errc::kGap, "the job is restored, but cannot start yet"}.withAdvice(
+            "resolve the sinks above, and " + next);
+    say("the job is restored: " + next);
     return {};
 }
 

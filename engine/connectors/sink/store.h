@@ -17,7 +17,7 @@ struct StoreProgress {
     std::uint64_t writer = 0;   // the one start of a sink that may write
     std::uint64_t commits = 0;  // so that no progress is like an earlier one
     ShardFrames frames = {};
-    std::map<std::string, std::uint64_t> marks = {};  // the store's own; names without blanks
+    ProgressMarks marks = {};
 };
 
 // The mark that counts the rows which a store has set aside.

@@ -52,7 +52,9 @@ std::uint64_t StoreSession::refusedRows() const
 
 StoreSession::StoreSession(std::unique_ptr<Store> store, const StreamDescription& description,
                            std::uint64_t writer)
-    : store_(std::move(store)), progress_{description.stream, writer, 0, description.confirmed}
+    : store_(std::move(store)),
+      noteInput_(description.noteInput),
+      progress_{description.stream, writer, 0, description.confirmed}
 {
 }
 
@@ -115,6 +117,7 @@ Status StoreSession::commit(std::span<const OutputBatch> batches)
     StoreProgress next = progress_;
     for (const OutputBatch& batch : batches)
         next.frames[batch.shard] = batch.n;
+    if (noteInput_) noteInput_(next.marks);
     FS_TRY_STATUS(store_->commit(batches, next));
     progress_ = std::move(next);
     return {};

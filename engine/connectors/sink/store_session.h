@@ -51,6 +51,7 @@ private:
     Status claim(StoreProgress found);
 
     std::unique_ptr<Store> store_;
+    std::function<void(ProgressMarks&)> noteInput_;
     StoreProgress progress_;         // the least that the store must hold
     std::uint64_t predecessor_ = 0;  // the writer before this one
     bool claimed_ = false;

@@ -3,6 +3,7 @@
 #include "engine/common/model/rows/output.h"
 #include "engine/common/model/rows/output_layout.h"
 
+#include <functional>
 #include <map>
 #include <optional>
 
@@ -12,10 +13,15 @@ namespace foreshard {
 using ShardFrames = std::map<ShardId, FrameNo>;
 FrameNo frameOf(const ShardFrames& frames, ShardId shard);
 
+// Numbers that a store keeps with its progress, by names without blanks.
+using ProgressMarks = std::map<std::string, std::uint64_t>;
+
 struct StreamDescription {
     std::uint64_t stream = 0;
     OutputLayout layout;
     ShardFrames confirmed;  // by the sink, as the checkpoints knew when the engine began
+    // Called before each commit to a store. May be empty, and is not packed.
+    std::function<void(ProgressMarks&)> noteInput = {};
 };
 
 Bytes packDescription(const StreamDescription& description);

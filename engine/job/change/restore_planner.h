@@ -14,7 +14,8 @@ class SavedPartition;
 struct SinkContent {
     std::uint64_t stream = 0;  // 0: nothing
     ShardFrames frames;
-    bool isCertain = true;  // the rows end where the progress says
+    bool isCertain = true;                            // the rows end where the progress says
+    std::map<std::string, std::uint64_t> marks = {};  // of a store's progress
 };
 
 // What one partition of a backup has emitted.

@@ -1,7 +1,8 @@
 # What a data directory is bound to, and how an engine opens it.
 fs_compile_quickly()
 fs_add_module(engine_directory
-    SOURCES data_format.cpp format_detection.cpp job_meaning.cpp job_switch.cpp member_binding.cpp
+    SOURCES input_marks.cpp
+        data_format.cpp format_detection.cpp job_meaning.cpp job_switch.cpp member_binding.cpp
         open_directory.cpp rebuilt_stream.cpp
         repository_binding.cpp filling_plan.cpp resink.cpp sink_binding.cpp sink_change.cpp sink_check.cpp
         sink_name.cpp

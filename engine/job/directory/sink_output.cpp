@@ -3,6 +3,7 @@
 #include "engine/common/base/letter_case.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/format/nearest_name.h"
+#include "engine/job/directory/input_marks.h"
 #include "engine/job/directory/sink_name.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/sql_words.h"
@@ -61,6 +62,9 @@ Result<std::vector<StreamDescription>> describeForSinks(Disk& disk, const SinkSe
         const bool known = !all.empty() && all.back().layout.output == sink.output;
         FS_TRY(all.emplace_back(),
                known ? all.back() : describeForSink(disk, options, stream, sink.output));
+        const bool notesInput =
+            sink.kind == SinkKind::kDatabase && sink.dataFormat >= kInputMarksFormat;
+        all.back().noteInput = notesInput ? inputRecorderOf(options.schema) : nullptr;
     }
     return all;
 }

@@ -61,7 +61,8 @@ Result<SinkContent> readSink(const SinkUri& sink, const OutputLayout& layout)
     FS_TRY(StoreProgress progress, parseProgress(text));
     const Status compared = store->compare(progress);
     if (!compared.ok() && compared.error().code != Errc::kGap) return compared.error();
-    return SinkContent{progress.stream, std::move(progress.frames), compared.ok()};
+    return SinkContent{progress.stream, std::move(progress.frames), compared.ok(),
+                       std::move(progress.marks)};
 }
 
 Result<SinkMismatch> findSinkMismatch(const SavedJob& job, const SinkSettings& saved,

@@ -4,6 +4,7 @@
 #include "engine/common/env/real/system_random.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/job/archive/proof_range.h"
+#include "engine/job/directory/input_marks.h"
 #include "engine/job/directory/job_switch.h"
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/directory/sink_change.h"
@@ -60,6 +61,26 @@ Status checkNoWriter(const SavedJob& job, const StreamSchema& schema, const sql:
     return {};
 }
 
+bool isAheadOf(const SinkContent& sink, const SavedOutputs& outputs)
+{
+    return std::ranges::any_of(sink.frames, [&outputs](const auto& one) {
+        return outputs.isAfterBackup(one.first, one.second);
+    });
+}
+
+// The sources must resume at the backup, and reach as far as every sink that is ahead.
+std::string findLostInputOfSinks(const RestoreFacts& facts, const StreamSchema& schema,
+                                 const std::vector<std::string>& sources,
+                                 const std::vector<SourcePosition>& logged)
+{
+    std::string lost = findLostInput(schema, sources, logged);
+    for (const RestoreFacts::Sink& sink : facts.sinks)
+        for (std::size_t i = 0; i < sink.parts.size() && lost.empty(); ++i)
+            if (isAheadOf(sink.parts[i], facts.outputsOf(i)))
+                lost = findShortenedInput(schema, sink.parts[i].marks);
+    return lost;
+}
+
 // Empty also if the sink is not ahead of the directory.
 Result<std::string> findLostInputOf(const SinkContent& sink, PosixDisk& disk,
                                     const DataDirectory& data,
@@ -72,10 +93,9 @@ Result<std::string> findLostInputOf(const SinkContent& sink, PosixDisk& disk,
     const Result<SavedPartition> saved = SavedPartition::open(disk, data);
     if (!saved.ok()) return std::string();  // a restored directory always opens
     FS_TRY(const SavedOutputs outputs, SavedOutputs::of(*saved, plan));
-    const bool isAhead = std::ranges::any_of(sink.frames, [&outputs](const auto& one) {
-        return outputs.isAfterBackup(one.first, one.second);
-    });
-    return isAhead ? findLostInput(schema, sources, {saved->position()}) : std::string();
+    if (!isAheadOf(sink, outputs)) return std::string();
+    const std::string lost = findLostInput(schema, sources, {saved->position()});
+    return lost.empty() ? findShortenedInput(schema, sink.marks) : lost;
 }
 
 }  // namespace
@@ -101,7 +121,6 @@ Result<SinkRestore> SinkRestore::examine(const Request& request)
         FS_TRY(facts.partitions.emplace_back(), SavedOutputs::of(saved, plan));
         logged.push_back(saved.position());
     }
-    facts.findLostInput = std::bind_front(findLostInput, schema, request.sources, logged);
     // A server may be reachable only from the workers, which refuse a sink that is ahead.
     std::vector<std::string> notes;
     for (const SinkUri& uri : request.sinks) {
@@ -115,6 +134,8 @@ Result<SinkRestore> SinkRestore::examine(const Request& request)
         if (hasConsent) return error;
         notes.push_back(error.message);
     }
+    facts.findLostInput =
+        std::bind_front(findLostInputOfSinks, facts, schema, request.sources, logged);
     restore.plan_ = planRestore(facts, request.consent);
     if (request.expectsStoppedJob && restore.plan_.sinks.continued.size() < facts.sinks.size())
         FS_TRY_STATUS(checkNoWriter(job, schema, plan, facts.sinks));

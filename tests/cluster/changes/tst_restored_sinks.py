@@ -33,8 +33,9 @@ class RestoredSinks(PartitionedTest):
         return self.call("run", "--sql", "job.sql", "--data", data, "--until-end", "--keep-open",
                          "--predictor", "off", code=code)
 
-    def restore(self, data, *flags):
-        return self.call("restore", "--from", "backup", "--data", data, "--sql", "job.sql", *flags)
+    def restore(self, data, *flags, code=0):
+        return self.call("restore", "--from", "backup", "--data", data, "--sql", "job.sql", *flags,
+                         code=code)
 
     def counted(self):
         with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as table:
@@ -82,7 +83,7 @@ class RestoredSinks(PartitionedTest):
         self.wait_for(lambda: self.counted() == len(self.orders.lines))
 
     def test_without_the_flag_no_row_repeats(self):
-        self.assertIn("cannot start yet", self.restore("second").stderr)
+        self.assertIn("cannot start yet", self.restore("second", code=3).stderr)
         self.assertIn("resink", self.run_over(5, "second", code=3).stderr)
         self.assertEqual(self.lines(), list(range(50)))
 
@@ -95,7 +96,8 @@ class RestoredSinks(PartitionedTest):
 
     def test_a_table_is_not_set_back_if_the_source_has_lost_the_later_input(self):
         self.orders.client.api("STREAM.PURGE.ORDERS", seq=45)
-        self.assertIn("has deleted input", self.restore("second", "--accept-repeats").stderr)
+        self.assertIn("has deleted input",
+                      self.restore("second", "--accept-repeats", code=3).stderr)
         self.assertEqual(self.counted(), 50)
 
     def test_a_sink_that_the_backup_lacks_keeps_rows_whose_input_is_lost(self):
@@ -104,7 +106,7 @@ class RestoredSinks(PartitionedTest):
                              "jsonl:more.jsonl?view=lines", "--predictor", "off", code=code)
         run("first")
         self.orders.client.api("STREAM.PURGE.ORDERS")
-        self.restore("second")
+        self.restore("second", code=3)
 
         self.assertIn("would lose rows", run("second", code=3).stderr)
         self.assertEqual((self.folder / "more.jsonl").read_text().count("\n"), 50)
@@ -124,7 +126,7 @@ class RestoredSinks(PartitionedTest):
 
         os.truncate(self.folder / "in.jsonl", 0)
         self.append("in.jsonl", *reversed(self.orders.lines))
-        self.assertIn("differs from the file", self.restore("second").stderr)
+        self.assertIn("differs from the file", self.restore("second", code=3).stderr)
         os.truncate(self.folder / "backup/partitions/0/source.fingerprint", 16)
         self.call("restore", "--from", "backup", "--data", "third", "--sql", "job.sql", code=4)
         self.assertEqual(self.counted(), 50)

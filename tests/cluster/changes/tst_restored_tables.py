@@ -73,8 +73,9 @@ class RestoredTables(PartitionedTest):
                   "--predictor", "off")
         self.assertEqual(self.tables(), self.expected())
 
-    def restore(self, backup, data, *flags):
-        return self.call("restore", "--from", backup, "--data", data, "--sql", "job.sql", *flags)
+    def restore(self, backup, data, *flags, code=0):
+        return self.call("restore", "--from", backup, "--data", data, "--sql", "job.sql", *flags,
+                         code=code)
 
     def test_only_the_flag_deletes_rows(self):
         self.run_over(200, "first")
@@ -82,7 +83,8 @@ class RestoredTables(PartitionedTest):
         saved = self.expected()
         self.run_over(200, "first")
 
-        self.assertEqual(self.restore("backup", "second").stderr.count("--resink"), len(QUERIES))
+        blocked = self.restore("backup", "second", code=3)
+        self.assertEqual(blocked.stderr.count("--resink"), len(QUERIES))
         plan = self.restore("backup", "third", "--resink", "--dry-run").stdout
         self.assertEqual(plan.count("deletes all rows"), len(QUERIES))
         self.assertEqual(self.tables(), self.expected())
