@@ -76,6 +76,25 @@ class FiveSteps(ProgramTest):
         self.call("start")
         self.await_total(25)
 
+    def test_a_cluster_keeps_its_folder_private_and_reads_files_as_they_were_saved(self):
+        self.addCleanup(os.umask, os.umask(0o022))
+        for name in "c", "b":
+            (self.folder / name).mkdir()
+        self.call("start", "--data", "c", "--machines", 1)
+        (self.folder / "spy.sql").write_text(JOB.replace("'orders.csv'",
+                                                         "'c/nats.conf', format = 'csv'"))
+        self.assertIn("own folder", self.call("deploy", "--data", "c", "spy.sql", code=2).stderr)
+        (self.folder / "orders.csv").write_text("customer;total\nann;15.000\n")
+        self.assertIn("ambiguous", self.call("deploy", "--data", "c", "job.sql", code=2).stderr)
+        (self.folder / "orders.csv").write_text("customer,total\nann,20\nann,5")
+        os.utime(self.folder / "orders.csv", (1, 1))
+        self.call("deploy", "--data", "c", "job.sql")
+        self.await_total(25, "--data", "c")
+        self.call("backup", "--data", "c", "--to", "b")
+        paths = [self.folder / "c", self.folder / "c/nats", self.folder / "b",
+                 *self.folder.glob("b/**/*"), *self.folder.glob("c/nats/jetstream")]
+        self.assertEqual([path for path in paths if path.stat().st_mode & 0o077], [])
+
     def test_a_start_without_a_variable_of_the_job_fails_at_once(self):
         (self.folder / "job.sql").write_text(JOB.replace("orders.csv", "${INPUT}"))
         with mock.patch.dict(os.environ, INPUT="orders.csv"):

@@ -1,7 +1,7 @@
 # Kafka and NATS JetStream: addresses and clients, for sources and sinks.
 fs_add_module(engine_broker
     SOURCES broker_address.cpp nats/jetstream_api.cpp nats/jetstream_trial.cpp kafka/kafka_client.cpp kafka/kafka_token.cpp kafka/kafka_topics.cpp
-        nats/nats_client.cpp nats/shared_nats.cpp stream_settings.cpp
+        kafka/kafka_settings.cpp nats/nats_client.cpp nats/shared_nats.cpp stream_settings.cpp
     DEPENDS fs_engine_model
     PRIVATE_DEPENDS fs_engine_env_real fs_engine_source PkgConfig::RDKAFKA PkgConfig::NATS)
 fs_add_module(engine_broker_source

@@ -1,5 +1,6 @@
 #include "engine/connectors/drivers/sinks.h"
 
+#include "engine/connectors/drivers/address_files.h"
 #include "engine/connectors/drivers/driver.h"
 #include "engine/connectors/sink/fan_out_target.h"
 #include "engine/connectors/sink/partition_sink.h"
@@ -18,6 +19,7 @@ const SinkFunctions& sinkFunctionsOf(const SinkUri& uri) { return driverOf(uri.c
 Result<SinkUri> resolveSinkUri(const std::string& text)
 {
     FS_TRY(SinkUri uri, parseSinkUri(text));
+    FS_TRY_STATUS(checkAddressFiles(uri.connector(), uri.target, text));
     if (const auto resolve = sinkFunctionsOf(uri).resolve) {
         FS_TRY(uri.uri, resolve(uri));
     }

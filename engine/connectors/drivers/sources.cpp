@@ -1,5 +1,6 @@
 #include "engine/connectors/drivers/sources.h"
 
+#include "engine/connectors/drivers/address_files.h"
 #include "engine/connectors/drivers/driver.h"
 
 namespace foreshard {
@@ -16,6 +17,8 @@ SourceFunctions sourceFunctionsOf(const std::string& uri)
 
 Status checkSourceOptions(const std::string& uri)
 {
+    if (const Result<SourceUri> parsed = parseSourceUri(uri); parsed.ok())
+        FS_TRY_STATUS(checkAddressFiles(*parsed->connector, parsed->path, uri));
     const auto check = sourceFunctionsOf(uri).check;
     return check != nullptr ? check(uri) : Status{};
 }

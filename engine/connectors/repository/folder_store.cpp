@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <fcntl.h>
 #include <filesystem>
+#include <sys/stat.h>
 #include <unistd.h>
 #include <utility>
 
@@ -92,6 +93,7 @@ private:
     {
         FS_TRY(const UniqueFd fd,
                openRegular(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW, "create"));
+        ::fchmod(fd.get(), S_IRUSR | S_IWUSR);  // not every shared file system has modes
         FS_TRY_STATUS(writeAllAt(fd.get(), data, 0, path));
         return syncData(fd.get(), path);
     }
@@ -101,7 +103,12 @@ private:
 
 }  // namespace
 
-Status makeStoreFolder(const std::string& folder) { return PosixDisk().createDirectories(folder); }
+Status makeStoreFolder(const std::string& folder)
+{
+    PosixDisk disk;
+    disk.keepPrivate(folder);
+    return disk.createDirectories(folder);
+}
 
 Status deleteStoreFolder(const std::string& folder)
 {

@@ -1,5 +1,6 @@
 #include "engine/query/lookup/lookup_address.h"
 
+#include "engine/common/env/real/files/cluster_folders.h"
 #include "engine/common/model/job/event_time.h"
 #include "engine/connectors/format/csv/csv_header.h"
 #include "engine/connectors/format/field_forms.h"
@@ -135,6 +136,7 @@ Result<LookupAddress> parseLookupAddress(Options options, const std::string& nam
         address.kind = connector == "sqlite" ? Kind::kSqlite : Kind::kCsv;
         address.path = reader.take("path");
         if (address.path.empty()) return wrongLookupOption("path", "'FILE'");
+        FS_TRY_STATUS(refuseClusterFolder(address.path));
     } else {
         return wrongLookupOption("connector", "'file', 'sqlite' or 'postgres'");
     }

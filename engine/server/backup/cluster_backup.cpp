@@ -13,6 +13,7 @@
 
 #include <future>
 #include <map>
+#include <sys/stat.h>
 #include <thread>
 
 namespace foreshard {
@@ -205,6 +206,15 @@ Status createBackupFolder(const std::string& path)
     return disk.createDirectories(path);
 }
 
+// The scripts have the rows of pushed tables, and may be moved out of the private folder.
+Status backUpCatalogPrivately(const JobCatalog& catalog, const ClusterBackup& request)
+{
+    FS_TRY_STATUS(backUpCatalog(catalog, request.here.roster, request.to));
+    for (const char* script : {kCatalogScript, kSinksScript})
+        ::chmod(DataDirectory(request.to).at(script).c_str(), S_IRUSR | S_IWUSR);
+    return {};
+}
+
 }  // namespace
 
 Status backUpCluster(const ClusterBackup& request)
@@ -225,12 +235,12 @@ Status backUpCluster(const ClusterBackup& request)
                                 : backUpDeployedJob(request));
     FS_TRY(const JobCatalog catalog, storedCatalog(request.folder));
     if (!isCatalogOnly)
-        return catalog.objects.empty() ? Status{} : backUpCatalog(catalog, roster, request.to);
+        return catalog.objects.empty() ? Status{} : backUpCatalogPrivately(catalog, request);
     if (catalog.objects.empty())
         return Error{Errc::kInvalid, roster.awaitsJob ? "the cluster has no job and no object"
                                                       : "the catalog has no object"};
     FS_TRY_STATUS(createBackupFolder(request.to));
-    return backUpCatalog(catalog, roster, request.to);
+    return backUpCatalogPrivately(catalog, request);
 }
 
 }  // namespace foreshard

@@ -211,6 +211,7 @@ Result<MachineFolder> startLocalCluster(const LocalFolder& folder, const NewLoca
                                         const LocalControls& controls)
 {
     if (fresh != nullptr) FS_TRY_STATUS(prepareFolder(folder, *fresh, controls));
+    FS_TRY_STATUS(folder.prepareBrokerStore());
     Launcher launcher(controls);
     FS_TRY_STATUS(startLocalBroker(folder, natsServer, launcher));
     if (fresh != nullptr) FS_TRY_STATUS(fresh->createFirstMachine());

@@ -1,5 +1,6 @@
 #include "engine/server/local_cluster/local_folder.h"
 
+#include "engine/common/env/real/files/cluster_folders.h"
 #include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/files/private_file.h"
 #include "engine/common/model/data_directory.h"
@@ -10,8 +11,6 @@
 namespace foreshard {
 namespace {
 
-// The first file in a new folder, and so the mark of a local cluster.
-constexpr char kCommandLock[] = "/up.lock";
 // A line with the number of machines, followed by the working directory.
 constexpr char kLayoutFile[] = "/layout";
 
@@ -44,12 +43,22 @@ LocalService LocalFolder::brokerService() const
     return {"nats-server", path + "/nats.pid", path + "/nats.log"};
 }
 
+Status LocalFolder::prepareBrokerStore() const
+{
+    std::error_code unknown;
+    if (!std::filesystem::exists(brokerConfig(), unknown)) return {};
+    // The store may be a link to another disk.
+    PosixDisk disk;
+    disk.keepPrivate(brokerStore());
+    return disk.createDirectories(brokerStore());
+}
+
 Result<bool> LocalFolder::isInUse() const
 {
     std::error_code error;
     const bool empty = std::filesystem::is_empty(path, error);
     if (empty || error == std::errc::no_such_file_or_directory) return false;
-    if (!error && std::filesystem::exists(path + kCommandLock, error)) return true;
+    if (!error && std::filesystem::exists(path + kLocalClusterMark, error)) return true;
     return Error{Errc::kInvalid,
                  "use " + path + ": "
                      + (error ? error.message() : "it was not created by `foreshard start`")}
@@ -64,7 +73,7 @@ Result<std::shared_ptr<void>> LocalFolder::lock(const LocalControls& controls) c
     const auto deadline = std::chrono::steady_clock::now() + controls.timeout;
     for (bool first = true;; first = false) {
         // Each attempt waits for a moment.
-        Result<std::shared_ptr<void>> held = disk.lock(path + kCommandLock);
+        Result<std::shared_ptr<void>> held = disk.lock(path + kLocalClusterMark);
         if (held.ok() || held.error().code != Errc::kBusy) return held;
         if (controls.stopAsked() || std::chrono::steady_clock::now() >= deadline)
             return Error{Errc::kBusy, "another `start` or `stop` is using " + path}.withAdvice(

@@ -33,6 +33,8 @@ struct LocalFolder {
     std::string brokerStore() const { return path + "/nats"; }
     // Exists only if the cluster has a private broker.
     std::string brokerConfig() const { return path + "/nats.conf"; }
+    // Closes the store to other users, if there is a private broker.
+    Status prepareBrokerStore() const;
 
     // False if the folder is missing or empty. kInvalid: it has another purpose.
     Result<bool> isInUse() const;

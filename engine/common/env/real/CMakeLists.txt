@@ -2,6 +2,7 @@ fs_add_module(engine_env_real
     SOURCES
         cage.cpp
         cgroup_limits.cpp
+        files/cluster_folders.cpp
         files/compressed_file.cpp
         crash_handler.cpp
         files/direct_writer.cpp

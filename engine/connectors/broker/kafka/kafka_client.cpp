@@ -1,6 +1,7 @@
 #include "engine/connectors/broker/kafka/kafka_client.h"
 
 #include "engine/common/env/real/environment.h"
+#include "engine/connectors/broker/kafka/kafka_settings.h"
 #include "engine/connectors/broker/kafka/kafka_token.h"
 #include "engine/connectors/format/readable.h"
 
@@ -14,21 +15,12 @@ constexpr std::size_t kReasonBytesMax = 300;
 
 Result<BrokerSettings> settingsFor(const BrokerAddress& address, const KafkaRole& role)
 {
-    BrokerSettings all = address.settings;
-    std::erase_if(all, [](const auto& setting) { return isRegistrySetting(setting.first); });
-    for (const auto& fixed : role.fixed) {
-        if (all.insert(fixed).first->second == fixed.second) continue;
-        return Error{Errc::kInvalid,
-                     "the Kafka setting " + fixed.first
-                         + " cannot be changed: exactly-once processing depends on it: remove it"};
-    }
-    all.insert(role.usual.begin(), role.usual.end());
+    FS_TRY(BrokerSettings all, combineKafkaSettings(address.settings, role.usual, role.fixed));
     all.emplace("client.id", "foreshard");
     all.emplace("reconnect.backoff.max.ms", "1000");
     all.emplace("socket.nagle.disable", "true");
     all.emplace("socket.keepalive.enable", "true");
     // A file that is shared with other programs may name servers, too: those of the URI count.
-    all.erase("metadata.broker.list");
     all["bootstrap.servers"] = serverList(address);
     return all;
 }

@@ -2,6 +2,7 @@
 
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/overloaded.h"
+#include "engine/common/env/real/files/cluster_folders.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/broker/handle.h"
 #include "engine/common/model/password_text.h"
@@ -339,6 +340,10 @@ Result<PostgresSettings> parsePostgres(const std::string& conninfo, const std::s
     }
     for (const auto& [name, value] : settings)
         if (isMistyped(name, value)) return mistypedSetting(name);
+    for (const auto& [name, value] : settings)
+        if (name.ends_with("file") || name.ends_with("cert") || name == "sslkey"
+            || name.starts_with("sslcrl"))
+            FS_TRY_STATUS(refuseClusterFolder(value));
     return settings;
 }
 

@@ -130,6 +130,17 @@ private:
     off_t size_ = 0;
 };
 
+// A shared folder such as /tmp, and one of another user, stay as they are. So does a folder on a
+// file system without modes.
+void closeToOthers(const std::string& folder)
+{
+    constexpr mode_t kOthers = 077;
+    struct stat info = {};
+    if (::stat(folder.c_str(), &info) != 0 || (info.st_mode & kOthers) == 0) return;
+    if (info.st_uid == ::geteuid() && (info.st_mode & S_ISVTX) == 0)
+        ::chmod(folder.c_str(), kOwnerOnly);
+}
+
 std::string normal(const std::string& path)
 {
     return std::filesystem::path(path).lexically_normal().string();
@@ -254,6 +265,10 @@ Status PosixDisk::createDirectories(const std::string& directory)
     fs::create_directories(directory, error);
     if (error) return posixError(error.value(), "create folder", directory);
     if (!fs::is_directory(directory, error)) return posixError(ENOTDIR, "create folder", directory);
+    if (isPrivate(directory + "/")) {
+        closeToOthers(private_);
+        closeToOthers(directory);
+    }
     if (!missing.empty()) crashPoint("folder.create.after");
     for (const fs::path& path : missing)
         FS_TRY_STATUS(syncFolder(folderOf(path.string())));

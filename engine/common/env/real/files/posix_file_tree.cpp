@@ -1,5 +1,6 @@
 #include "engine/common/env/real/files/posix_file_tree.h"
 
+#include "engine/common/env/real/files/cluster_folders.h"
 #include "engine/common/env/real/files/posix_file_watch.h"
 #include "engine/common/env/real/files/posix_input.h"
 #include "engine/common/env/real/posix_io.h"
@@ -70,6 +71,7 @@ public:
 
     Result<std::unique_ptr<Input>> open(const FileFacts& file) override
     {
+        FS_TRY_STATUS(checkLocation(file.path));
         FS_TRY(UniqueFd fd, openFile(file.path, O_RDONLY | O_NONBLOCK, "open input"));
         const std::optional<FileFacts> facts = factsOf(fd.get(), {});
         if (!facts || facts->id != file.id) return posixError(ENOENT, "open input", file.path);
@@ -89,6 +91,17 @@ public:
     }
 
 private:
+    // The files of a set are usually in one folder, which is checked once.
+    Status checkLocation(const std::string& path)
+    {
+        std::error_code unknown;
+        const fs::path real = fs::canonical(path, unknown);
+        if (unknown || real.parent_path() == allowedFolder_) return {};
+        FS_TRY_STATUS(refuseClusterFolder(path));
+        allowedFolder_ = real.parent_path();
+        return {};
+    }
+
     std::set<fs::path> expand(const std::string& pattern)
     {
         std::error_code unknown;
@@ -121,6 +134,7 @@ private:
     }
 
     std::optional<UniqueFd> events_;  // from the first listing on: a user may have few of them
+    fs::path allowedFolder_;
 };
 
 }  // namespace
