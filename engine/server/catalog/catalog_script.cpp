@@ -4,6 +4,7 @@
 #include "engine/server/catalog/definitions.h"
 #include "engine/server/catalog/row_script.h"
 #include "engine/server/catalog/write_keys.h"
+#include "engine/server/tables/table_history.h"
 
 #include <map>
 
@@ -22,36 +23,26 @@ SET idempotency_key = '';
 SET restores_backup = on;
 )";
 constexpr char kScriptEnd[] = "SET restores_backup = off;\n\\endif\n";
-constexpr int kEmptyReadsMax = 10;
 
-// Visits the messages of the writes that are whole at present.
-Status visitStoredMessages(TableStream& stream, const ScriptOutput& visit)
-{
-    FS_TRY(const std::uint64_t end, stream.end());
-    WholeWrites<Bytes> writes;
-    Status visited;
-    const auto take = [&](const Bytes& message, bool isWhole) {
-        if (isWhole && visited.ok()) visited = visit(message);
-    };
-    int emptyReads = 0;
-    for (std::uint64_t position = 0; position < end && visited.ok();) {
-        FS_TRY(const std::vector<LogMessage> messages, stream.read(position));
-        emptyReads = messages.empty() ? emptyReads + 1 : 0;
-        if (emptyReads == kEmptyReadsMax)
-            return Error{Errc::kUnavailable, "the broker sends no rows"}.withAdvice("try again");
-        for (const LogMessage& message : messages)
-            writes.add(position++, WriteMark::of(message.bytes), message.bytes, take);
+// The committed messages of one table, as of the same moment for all tables.
+struct SavedTable {
+    Status visit(const MessageVisitor& visitor) const
+    {
+        return visitCommitted(*stream, id, moment, visitor);
     }
-    return visited;
-}
+
+    std::uint64_t id = 0;
+    std::unique_ptr<TableStream> stream;
+    CommitRecord moment;
+};
 
 // In the order of their last changes.
-Status writeCurrentRows(TableStream& stream, const RowCodec& codec, RowScript& out)
+Status writeCurrentRows(const SavedTable& saved, const RowCodec& codec, RowScript& out)
 {
     std::map<Bytes, std::uint64_t> places;  // by key
     std::map<std::uint64_t, Bytes> rows;
     std::uint64_t count = 0;
-    FS_TRY_STATUS(visitStoredMessages(stream, [&](BytesView message) -> Status {
+    FS_TRY_STATUS(saved.visit([&](BytesView message) -> Status {
         FS_TRY(RowEdit edit, codec.editOf(message));
         const Bytes key = codec.keyOf(edit.after.empty() ? edit.before : edit.after);
         if (const auto old = places.extract(key)) rows.erase(old.mapped());
@@ -64,16 +55,16 @@ Status writeCurrentRows(TableStream& stream, const RowCodec& codec, RowScript& o
 }
 
 // The versions of a row matter to a table with event time. An idempotency key needs its write.
-Status writeRows(const JobCatalog& catalog, const CatalogObject& table, TableStream& stream,
+Status writeRows(const JobCatalog& catalog, const CatalogObject& table, const SavedTable& saved,
                  const std::string& replica, const ScriptOutput& write)
 {
     const RowCodec codec(shapeOf(table));
     RowScript out(qualifiedName(catalog, table), codec, write);
     FS_TRY(const TableColumns columns, TableColumns::read(tokensOf(table.definition)));
-    FS_TRY(const auto keys, readWriteKeys(replica, table.stream, stream));
+    FS_TRY(const auto keys, readWriteKeys(replica, saved.id, *saved.stream));
     if (codec.hasKey() && columns.eventTime.empty() && keys.empty())
-        return writeCurrentRows(stream, codec, out);
-    FS_TRY_STATUS(visitStoredMessages(stream, [&](BytesView message) -> Status {
+        return writeCurrentRows(saved, codec, out);
+    FS_TRY_STATUS(saved.visit([&](BytesView message) -> Status {
         FS_TRY(const RowEdit edit, codec.editOf(message));
         const auto key = keys.find(WriteMark::of(message).write);
         return out.add(edit, key == keys.end() ? "" : key->second.text());
@@ -147,15 +138,18 @@ Status writeCatalogScript(const JobCatalog& catalog, const std::string& replica,
 {
     FS_TRY_STATUS(write(kScriptHead + secretsScript(catalog)));
     std::shared_ptr<TableStreams> streams;
+    CommitRecord moment;
     for (const CatalogObject& object : catalog.objects) {
         if (object.kind == ObjectKind::kSecret || object.kind == ObjectKind::kSink) continue;
         FS_TRY_STATUS(write(creationScript(catalog, object)));
         if (object.stream == 0) continue;
         if (!streams) {
             FS_TRY(streams, TableStreams::open(replica));
+            FS_TRY(moment, newestCommit(*streams->commitStream()));
         }
-        FS_TRY_STATUS(writeRows(catalog, object, *streams->streamOf(object.stream), replica, write)
-                          .during(catalog.titleOf(object)));
+        const SavedTable saved{object.stream, streams->streamOf(object.stream), moment};
+        FS_TRY_STATUS(
+            writeRows(catalog, object, saved, replica, write).during(catalog.titleOf(object)));
     }
     return write(kScriptEnd);
 }

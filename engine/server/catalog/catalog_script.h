@@ -7,8 +7,9 @@ namespace foreshard::catalog {
 
 using ScriptOutput = std::function<Status(BytesView)>;
 
-// All objects except the sinks. The script sets all that its meaning depends on, and a secret
-// takes its value from a psql variable. `replica` is Roster::replica.
+// All objects except the sinks. Pushed tables have their rows as of one commit. The script sets all
+// that its meaning depends on, and a secret takes its value from a psql variable.
+// `replica` is Roster::replica.
 Status writeCatalogScript(const JobCatalog& catalog, const std::string& replica,
                           const ScriptOutput& write);
 // Empty if there is no sink. It is a separate script, because a new sink writes all rows again.
