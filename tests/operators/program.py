@@ -90,7 +90,8 @@ class ProgramTest(unittest.TestCase):
         return json.loads(done.stdout) if done.returncode == 0 else None
 
     def results(self, *arguments):
-        return rows_of(self.call("results", "--data", "data", *arguments).stdout)
+        return rows_of(
+            self.call("results", "--data", "data", "--escape-formulas=false", *arguments).stdout)
 
     def wait_for(self, condition):
         end = time.monotonic() + 60 * SLOWDOWN

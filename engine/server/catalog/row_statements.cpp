@@ -3,6 +3,7 @@
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/server/catalog/row_builder.h"
 #include "engine/server/catalog/statements.h"
+#include "engine/server/catalog/write_keys.h"
 
 namespace foreshard::catalog {
 namespace {
@@ -87,8 +88,9 @@ Result<std::uint64_t> insertRows(RowBuilder& rows, const Conflict& conflict, Byt
         if (scope.context.isInTransaction)
             return Error{Errc::kUnsupported, "idempotency_key does not apply in a transaction"}
                 .withAdvice("send the statement without BEGIN, or RESET idempotency_key");
-        write.key = textHash(key) | 1U;
-        write.id = (textHash(request) ^ write.key) | 1U;
+        const WriteKey named = WriteKey::of(key, request);
+        write.key = named.key;
+        write.id = named.write;
         FS_TRY(const std::shared_ptr<PushedTable> open, scope.cluster.tableOf(table));
         FS_TRY(stored, scope.transaction.isNew(table)
                            ? 0

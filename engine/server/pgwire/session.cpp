@@ -350,7 +350,7 @@ private:
             FS_TRY_STATUS(portal.rows.reserve(data.size() + packet.body.size()));
             data += packet.body;
         }
-        if (!input.format.isBinary) {
+        if (!input.format.isBinary && !input.format.encoding) {
             FS_TRY(data, encoding().decoded(data));
         }
         startedAt_ = SteadyClock::now();

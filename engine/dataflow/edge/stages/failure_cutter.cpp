@@ -2,6 +2,7 @@
 
 #include "engine/common/model/connectors/connector.h"
 #include "engine/common/model/rows/more_values.h"
+#include "engine/connectors/format/field_values.h"
 #include "engine/connectors/format/readable.h"
 #include "engine/connectors/format/row_reader.h"
 #include "engine/connectors/format/source_kinds.h"
