@@ -10,8 +10,8 @@ namespace foreshard::catalog {
 namespace {
 
 constexpr std::uint32_t kJobPartitionsMax = 64;
-constexpr auto kSqlSettings =
-    std::to_array<std::string_view>({"consistency", "join_ttl", "on_error", "plan", "state_ttl", "time_zone"});
+constexpr auto kSqlSettings = std::to_array<std::string_view>(
+    {"consistency", "join_ttl", "on_error", "plan", "state_ttl", "time_zone"});
 constexpr auto kFlagOptions =
     std::to_array<std::string_view>({"follow", "latency_budget", "max_rejects", "on_bad_change",
                                      "policy", "shards", "state_memory"});
