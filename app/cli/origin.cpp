@@ -15,6 +15,8 @@ bool pathExists(const std::string& path)
     return std::filesystem::exists(path, unknown);
 }
 
+}  // namespace
+
 Result<std::string> socketOfDirectory(const std::string& given)
 {
     const std::string path = absoluteFolder(dataDirectoryIn(given));
@@ -38,8 +40,6 @@ Result<std::string> socketOfDirectory(const std::string& given)
     return Error{Errc::kInvalid, "the run in " + given + " has no socket in its directory"}
         .withAdvice("pass its --listen as --connect, or restart it with --listen " + endpoint);
 }
-
-}  // namespace
 
 DirectoryKind kindOfDirectory(const std::string& path)
 {

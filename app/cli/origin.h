@@ -38,6 +38,8 @@ Result<std::string> dataOrDefaultCluster(const std::string& data, const std::str
                                          const std::string& alternatives = "--data");
 Result<std::string> directoryOf(const Origin& origin);
 
+// kUnavailable: nothing is running in the directory.
+Result<std::string> socketOfDirectory(const std::string& given);
 // As askEngine(). A directory is reached through its socket, and is resolved at each call, so that
 // a repeated request finds a machine that is still running.
 Result<Message> askOrigin(const Origin& origin, const Command& command);
