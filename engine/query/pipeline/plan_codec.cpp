@@ -65,6 +65,8 @@ template <>
 constexpr auto kLastValue<Clock> = Clock::kWall;
 template <>
 constexpr auto kLastValue<SqlDialect> = SqlDialect::kPostgres;
+template <>
+constexpr auto kLastValue<OnError> = OnError::kSkipRejected;
 
 template <class T>
 void transfer(PlanStream& stream, T& value)
@@ -365,7 +367,6 @@ void transfer(PlanStream& stream, Plan& value)
     transferSince9(stream, dialect != SqlDialect::kFlink, dialect);
     // Earlier plans skip.
     if (stream.version >= 12) transfer(stream, onError);
-    stream.ok = stream.ok && onError <= OnError::kSkipRejected;
 }
 
 Error damagedPlan(const std::string& cause)
