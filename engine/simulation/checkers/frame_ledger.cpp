@@ -101,7 +101,7 @@ void FrameLedger::add(const Frame& frame, std::uint32_t crc)
         if (record.kind == RecordKind::kData && !deadKeys_.contains(Bytes(record.key)))
             ++facts.recordsThrough;
     FS_CHECK(records.status().ok());
-    facts.recordsThrough += stageRowsOf(frame.records);
+    if (!isFailureFrame(frame.records)) facts.recordsThrough += stageRowsOf(frame.records);
     if (isStageFrame(frame.records)) stages_.frames.push_back(frame);
     if (held)
         shard.held.push_back(frame);

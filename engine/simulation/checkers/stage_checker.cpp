@@ -216,19 +216,20 @@ private:
             const std::vector<sql::StageInput>& inputs = plan_.stages[later].inputs;
             for (std::size_t i = 0; i < inputs.size(); ++i)
                 if (!inputs[i].fromSource && inputs[i].from == index)
-                    follow(id, {later, i}, output.packed);
+                    follow(id, {later, i}, output);
         }
     }
 
-    void follow(ShardId id, Input to, BytesView packed)
+    void follow(ShardId id, Input to, const PackedOutput& output)
     {
         const sql::StageInput& input = plan_.stages[to.first].inputs[to.second];
         if (!steps_.contains(to))
             steps_.emplace(to, sql::StepChain::compile(input.steps, simulatedLookup(0, 0)).value());
         sql::RowBatch rows(plan_.stages[input.from].columns);
         sql::ValueContext values;
-        const bool computed =
-            sql::decodeBatch(packed, rows).ok() && steps_.at(to).run(rows, values).ok();
+        sql::Failures failures;
+        const bool computed = sql::decodeOutput(output.packed, output.rows, rows, failures).ok()
+                              && steps_.at(to).run(rows, values).ok();
         FS_CHECK(computed);
         if (const sql::Stage& stage = plan_.stages[to.first]; sql::copiesOfInput(stage, input) > 1)
             sql::routeByKey(rows, stage, input, sql::slotsOfPlanStage(plan_, to.first + 1));

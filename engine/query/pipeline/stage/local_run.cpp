@@ -2,6 +2,7 @@
 
 #include "engine/common/model/stage_slots.h"
 #include "engine/query/pipeline/operators/sort_key.h"
+#include "engine/query/pipeline/output_mode.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/evaluator.h"
 #include "engine/query/pipeline/stage/compiled_plan.h"
@@ -281,7 +282,7 @@ private:
         header.lastOffset = lastOrigin_;
         header.eventTimeMs = shard.watermarkMs;
         header.wallMs = wallMs_;
-        header.timers = options_.timersPerFrame;
+        header.timers = std::min(options_.timersPerFrame, kAllTimers);
         FS_TRY_STATUS(out.append(compiled.run(*shard.state, std::move(frame), header).rows)
                           .during("compute the output of stage " + compiled.stage().name));
         return options_.restores ? shard.restore() : Status{};
