@@ -8,6 +8,7 @@ namespace {
 
 constexpr std::uint64_t kNoticedLagMs = 10'000;
 constexpr Nanos kDeployedWait = 500ms;
+constexpr char kInError[] = "it is in error";
 
 // The job of a new materialized view starts at the commit. Until then, its transaction reads one
 // that has only pushed tables as a plain view.
@@ -262,7 +263,8 @@ private:
             return Error{Errc::kUnavailable, "its job is failing: " + now.problem};
         };
         const CatalogEntry now = cluster_.lastStateOf(job.generation);
-        if (!now.problem.empty() || now.lagMs > kNoticedLagMs)
+        // The read itself fails while the view is in error, and it knows that earlier.
+        if (now.problem.empty() ? now.lagMs > kNoticedLagMs : !now.problem.contains(kInError))
             notices_.insert(
                 title + " is not current: "
                 + (!now.problem.empty()
@@ -272,9 +274,13 @@ private:
         for (std::size_t i = 0; i < messages.size(); ++i)
             messages[i] = std::max(messages[i], transaction_.writtenTotal(job.streams[i]));
         const bool isPushed = !job.streams.empty() && !std::ranges::contains(job.streams, 0U);
-        FS_TRY(const bool hasWrites, open.job->await(open.shape, messages, isPushed, open.mayWait)
-                                         .during(title + " has not caught up"));
-        if (!hasWrites)
+        const Result<bool> hasWrites =
+            open.job->await(open.shape, messages, isPushed, open.mayWait);
+        if (!hasWrites.ok())
+            return hasWrites.error().message.contains(kInError)
+                       ? hasWrites.error()
+                       : hasWrites.error().during(title + " has not caught up");
+        if (!*hasWrites)
             notices_.insert(title + " may lack the newest writes: its partitions are still busy");
         return open;
     }

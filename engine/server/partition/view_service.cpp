@@ -31,6 +31,7 @@ public:
             details.failure = whole.failure;
             details.flow = whole.flow;
             details.source = whole.source;
+            details.stages = whole.stages;
             details.sink.problem = whole.sink.problem;
             return details;
         };

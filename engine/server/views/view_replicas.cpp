@@ -236,7 +236,7 @@ Status ViewReplicas::sync(const sql::Output& view, const MayWait& mayWait)
     FS_TRY_STATUS(await(lock, ask, [&] {
         return !replica->health.ok() || std::ranges::all_of(replica->partitions, isSynced);
     }));
-    return replica->health;
+    return replica->health.during("read view " + view.name);
 }
 
 Result<std::vector<ClusterSnapshot>> ViewReplicas::status(const MayWait& mayWait)
