@@ -1,6 +1,7 @@
-"""The boundaries of transactions, their settings, and what a client learns when the broker fails."""
+"""The boundaries of transactions, their settings, and what a client learns if the broker fails."""
 import asyncio
 import contextlib
+import logging
 import random
 import shutil
 import signal
@@ -14,6 +15,8 @@ from brokers import NatsServer
 from catalog_cluster import CatalogTest, JobsTest
 from postgres import Postgres
 
+# The driver logs each batch that fails.
+logging.getLogger("psycopg").setLevel(logging.ERROR)
 TABLES = "CREATE TABLE a (k int PRIMARY KEY, v int NOT NULL); CREATE TABLE b (k int PRIMARY KEY)"
 
 
@@ -30,7 +33,7 @@ class Transactions(CatalogTest):
                 f"DELETE FROM b WHERE k > {n}", f"SET application_name = 'n{n}'",
                 f"SET LOCAL application_name TO local{n}", "RESET application_name",
                 f"SELECT set_config('application_name', 'c{n}', {n < 4})", "BEGIN",
-                "START TRANSACTION READ ONLY", "COMMIT", "END WORK", "ROLLBACK", "ABORT",
+                "START TRANSACTION", "COMMIT", "END WORK", "ROLLBACK", "ABORT",
                 "COMMIT AND CHAIN", "ROLLBACK AND CHAIN", "COMMIT AND NO CHAIN",
                 f"SAVEPOINT s{n % 2}", f"RELEASE s{n % 2}", f"ROLLBACK TO SAVEPOINT s{n % 2}"])
 
@@ -46,7 +49,7 @@ class Transactions(CatalogTest):
             if seen[-1] != psycopg.pq.TransactionStatus.INERROR:
                 seen.append(connection.info.parameter_status("application_name"))
                 seen += [connection.execute(query, prepare=False).fetchall() for query in (
-                    "TABLE a ORDER BY k", "TABLE b ORDER BY k", "SHOW transaction_read_only")]
+                    "TABLE a ORDER BY k", "TABLE b ORDER BY k")]
             return seen
         for connection in (oracle, self.db):
             connection.execute(TABLES)
@@ -72,7 +75,8 @@ class Transactions(CatalogTest):
         for statement, name, value in [
                 ("SET extra_float_digits = -1", "extra_float_digits", "-1"),
                 ("SET statement_timeout TO 0", "statement_timeout", "0"),
-                ("SET TIME ZONE CET", "timezone", "CET"), ("SET TIME ZONE LOCAL", "timezone", "UTC"),
+                ("SET TIME ZONE CET", "timezone", "CET"),
+                ("SET TIME ZONE LOCAL", "timezone", "UTC"),
                 ("SET search_path = A, \"B\", 'c d'", "search_path", 'a, "B", "c d"'),
                 ("SET SESSION AUTHORIZATION DEFAULT", "session_authorization", "operator")]:
             self.rows(statement)
@@ -110,7 +114,7 @@ class Transactions(CatalogTest):
 
     def test_repeatable_read_has_one_moment_for_all_tables(self):
         self.rows(TABLES + "; INSERT INTO a VALUES (1, 0)")
-        self.rows("BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE a")
+        self.rows("BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY; TABLE a")
         other = self.connect()
         self.rows("UPDATE a SET v = 1; INSERT INTO b VALUES (1)", on=other)
         self.assertEqual(self.rows("TABLE b", on=other), [(1,)])
@@ -118,6 +122,7 @@ class Transactions(CatalogTest):
         self.rows("COMMIT AND CHAIN")
         self.assertEqual(self.rows("TABLE b"), [(1,)])
         self.assertEqual(self.rows("SHOW transaction_isolation"), [("repeatable read",)])
+        self.assert_fails("25006", "DELETE FROM b")
 
     def test_definitions_commit_only_with_the_rows_of_new_tables(self):
         self.rows(TABLES)

@@ -100,7 +100,7 @@ void checkOldWords(const Files& files, Found& found)
         {"pardon", "reinstate"},    {"sendOwn", "sendAssign"},
         {"onOwn", "onAssign"},      {"kOwn", "kAssign"},
         {"onDrop", "onRevoke"},     {"kDrop", "kRevoke"},
-        {"holdFrom", "retainFrom"}, {"firstHeld", "firstRetained"},
+        {"holdFrom", "retainFrom"}, {"firstUndecided", "firstRetained"},
         {"kHold", "kRetain"},       {"kHeld", "kRetained"},
         {"BufferCore", "BoxCore"},  {"intervalSent", "nothing: it was never read"},
     };

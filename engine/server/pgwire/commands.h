@@ -64,6 +64,7 @@ public:
     void close(bool isPortal, const std::string& name);
 
     const Settings& settings() const { return settings_.current(); }
+    std::uint64_t settingsVersion() const { return settings_.version(); }
     TransactionBlock::State transaction() const { return block_.state(); }
 
 private:

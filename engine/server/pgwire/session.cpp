@@ -119,7 +119,6 @@ public:
                 wire_.sendError("ERROR", sqlStateOf(error), error,
                                 characterAt(text_, error.position), encoding());
                 commands_.noteError();
-                mayHaveNewSettings_ = true;
             }
             skips = !status.ok() && packet.type != 'Q' && packet.type != 'S';
             if (packet.type == 'Q' || packet.type == 'S') sendReady();
@@ -187,7 +186,8 @@ private:
 
     void sendReady()
     {
-        if (std::exchange(mayHaveNewSettings_, false)) {
+        const std::uint64_t version = commands_.settingsVersion();
+        if (std::exchange(reportedVersion_, version) != version) {
             for (const auto& [name, value] : commands_.settings().reported()) {
                 if (reported_.contains(name) && reported_[name] == value) continue;
                 reported_[name] = value;
@@ -314,7 +314,6 @@ private:
                 Errc::kUnsupported,
                 "the result's types differ from those described: the job has changed, or a "
                 "parameter has no type: prepare the statement again, with casts"};
-        mayHaveNewSettings_ = mayHaveNewSettings_ || portal.rows.columns().empty();
         if (portal.copy) beginCopy(portal);
         if (portal.copy || rowsMax <= 0) rowsMax = INT64_MAX;
         FS_TRY(const std::int64_t count, sendRows(portal, rowsMax));
@@ -435,7 +434,7 @@ private:
     SteadyClock::time_point startedAt_;
     SteadyClock::time_point peerCheckedAt_;
     Settings::Values reported_;
-    bool mayHaveNewSettings_ = true;
+    std::uint64_t reportedVersion_ = 0;
     bool isReady_ = false;
     Bytes copyPrefix_;  // of the next CopyData
     Bytes row_;

@@ -8,6 +8,7 @@ void SessionSettings::beginChange()
 {
     if (!atBegin_) atBegin_ = save();
     saved_.reset();
+    ++version_;
 }
 
 Status SessionSettings::set(const std::string& name, const std::optional<std::string>& value,
@@ -44,6 +45,7 @@ void SessionSettings::restore(Saved saved)
     if (saved == saved_) return;
     state_ = *saved;
     saved_ = std::move(saved);
+    ++version_;
 }
 
 void SessionSettings::endTransaction(bool commits)
@@ -54,6 +56,7 @@ void SessionSettings::endTransaction(bool commits)
     if (state_.afterCommit) state_ = {*state_.afterCommit};
     state_.current.endTransaction();
     saved_.reset();
+    ++version_;
 }
 
 }  // namespace foreshard::pg

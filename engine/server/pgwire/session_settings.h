@@ -28,6 +28,8 @@ public:
     Saved save();
     void restore(Saved saved);
     void endTransaction(bool commits);
+    // Grows whenever a setting may have changed.
+    std::uint64_t version() const { return version_; }
 
 private:
     void beginChange();
@@ -36,6 +38,7 @@ private:
     State state_;
     Saved saved_;    // equal to state_, or null
     Saved atBegin_;  // null until the transaction changes a setting
+    std::uint64_t version_ = 1;
 };
 
 }  // namespace foreshard::pg

@@ -14,6 +14,7 @@ Status visitUpTo(std::uint64_t end, TableStream& stream, const TableState& state
         if (isCommitted && visited.ok()) visited = visit(message);
     };
     int emptyReads = 0;
+    WriteMark last;
     for (std::uint64_t position = 0; position < end && visited.ok();) {
         FS_TRY(std::vector<LogMessage> messages, stream.read(position));
         emptyReads = messages.empty() ? emptyReads + 1 : 0;
@@ -22,10 +23,14 @@ Status visitUpTo(std::uint64_t end, TableStream& stream, const TableState& state
         for (LogMessage& message : messages) {
             if (position == end) break;
             const WriteMark mark = WriteMark::of(message.bytes);
+            if (mark.begin == position) last = mark;
             writes.add(position++, mark, std::move(message.bytes), take);
             if (position == state.end) writes.decide(position, state.total, take);
         }
     }
+    // The lost messages are too few to reach the committed total without the last remaining write.
+    if (end < state.end && last.end <= end && last.totalBefore() + (state.end - end) < state.total)
+        writes.decide(end, last.total, take);
     return visited;
 }
 

@@ -196,7 +196,7 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pullAll(Nanos patience)
 
 std::optional<std::uint64_t> NatsConsumer::firstPending() const
 {
-    const std::optional<std::uint64_t> position = commits_ ? commits_->firstHeld() : std::nullopt;
+    const auto position = commits_ ? commits_->firstUndecided() : std::nullopt;
     return position ? std::optional(*position + 1) : std::nullopt;
 }
 
