@@ -155,6 +155,11 @@ class Transfers(JobsTest):
                 for row in csv.reader(path.read_text().rpartition("\n")[0].splitlines())
                 if row[0] == "insert"]
 
+    def view_state(self):
+        """A job that has restarted while the broker was unavailable counts as failing at first."""
+        with contextlib.suppress(psycopg.errors.ObjectNotInPrerequisiteState):
+            return self.rows("TABLE state")
+
     def check_tables(self):
         self.db = self.client(self.machines[0])
         # The writers have ended, and this commit ends any offer of theirs that is still under way.
@@ -170,8 +175,8 @@ class Transfers(JobsTest):
         self.assertEqual(self.rows("TABLE cash ORDER BY id"), list(enumerate(cash)))
         self.assertEqual(self.rows("TABLE savings ORDER BY id"), list(enumerate(savings)))
         final = (sum(cash), sum(savings), sum(savings), 0)
-        self.await_rows("TABLE state", [final])
-        self.wait_for(lambda: self.audited()[-1:] == [final])
+        self.wait_for(lambda: self.view_state() == [final], 120)
+        self.wait_for(lambda: self.audited()[-1:] == [final], 120)
         self.assertEqual([state for state in self.audited() if not existed(*state)], [])
         self.db.close()
 

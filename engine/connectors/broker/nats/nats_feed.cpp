@@ -312,7 +312,8 @@ Status NatsReader::look()
     subjectEnd_ = std::min(subjectEnd_, bounds_.end);
     FS_TRY_STATUS(passTo(std::min(*drainedAt, bounds_.end)));
     if (next() < bounds_.end && !isAtEnd()) FS_TRY_STATUS(passUndelivered());
-    drained_ = next() >= bounds_.end || consumer().firstPending();
+    // What a replay reads is committed, even if the commit log does not show that yet.
+    drained_ = next() >= bounds_.end || (consumer().firstPending() && options_.until.empty());
     // The stored place keeps to the newer half of the stream, away from retention.
     const std::uint64_t stored = std::max(bookmarked_, out_.partitions()[*index_].place.behindLast);
     if (stored >= std::midpoint(bounds_.end, bounds_.first)) return {};
