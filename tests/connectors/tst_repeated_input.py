@@ -25,12 +25,13 @@ class Copies(CountingTest):
         os.remove(self.folder / "in/second")
         self.assert_once(count)
 
-    def test_a_copy_is_named_whatever_its_header_and_compression(self):
+    def test_a_copy_is_named_whatever_its_header_line_ends_and_compression(self):
         for count in 3, 20_000:
             self.read_first(count)
             body = rows("a", count)
             for text in ("k,v\n" + body, "K,V\n" + body, gzip.compress(f"k,v\n{body}".encode()),
-                         "k,v\n" + body + "more,1\n", "k,v\n" + rows("a", count - 1)):
+                         "k,v\n" + body + "more,1\n", "k,v\n" + rows("a", count - 1),
+                         f"k,v\n{body}".replace("\n", "\r\n")):
                 self.assert_stops(text, count)
 
     def test_a_copy_of_a_deleted_file_is_named(self):
@@ -39,16 +40,18 @@ class Copies(CountingTest):
             self.write("kept", self.read("in/first"))
             os.remove(self.folder / "in/first")
             self.assert_stops(self.read("kept"), count)
+            self.assert_stops(self.read("kept").replace("\n", "\r\n"), count)
 
     def test_a_rotated_copy_with_an_unknown_name_is_named(self):
         self.read_first(3, "--follow")
         self.write("in/first", "k,v\n")
         self.assert_stops("k,v\n" + rows("a", 4), 3, "--follow")
 
-    def test_an_edited_header_is_noticed_also_with_follow(self):
+    def test_a_file_that_is_saved_again_is_noticed_also_with_follow(self):
         self.read_first(3, "--follow")
-        self.write("in/first", "K,v\n" + rows("a", 3))
-        self.assertIn("first was edited", self.count("csv:in", "--follow", code=5).stderr)
+        for text in "K,v\n" + rows("a", 3), self.read("in/first").replace("\n", "\r\n"):
+            self.write("in/first", text)
+            self.assertIn("first was edited", self.count("csv:in", "--follow", code=5).stderr)
         self.write("in/first", "k,v\n" + rows("a", 4))
         self.count("csv:in", "--follow")
         self.assert_once(4)

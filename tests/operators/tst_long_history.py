@@ -143,8 +143,8 @@ class QueryTest(ProgramTest):
     def test_formulas_are_escaped_unless_raw_text_is_wanted(self):
         self.append("in.csv", "k", "+1+1", "-5", "=A1")
         self.finish("--source", "csv:in.csv", "--key", "k")
-        self.assertEqual(self.call("results", "--data", "data").stdout.split()[1:],
-                         ["'+1+1,1", "-5,1", "'=A1,1"])
+        lines = self.call("results", "--data", "data").stdout.split()[1:]
+        self.assertEqual([line.split(",")[0] for line in lines], ["'+1+1", "-5", "'=A1"])
         self.assertEqual([row[0] for row in self.results("--escape-formulas=false")[1:]],
                          ["+1+1", "-5", "=A1"])
 

@@ -172,6 +172,7 @@ Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint6
     FS_TRY_STATUS(disk.createDirectories(path));
     FS_TRY(const std::shared_ptr<void> lock, disk.lock(folder.lock()).during("--to"));
     if (isRetry) FS_TRY_STATUS(removeTree(folder.at("partitions")));
+    FS_TRY_STATUS(disk.createDirectories(folder.at("partitions")));
     Status status = fill();
     for (std::uint32_t i = 0; status.ok() && (i == 0 || i < partitions); ++i)
         status = checkRestorable(backupPartition(path, i));

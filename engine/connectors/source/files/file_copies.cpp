@@ -47,6 +47,48 @@ std::size_t countRowsIn(BytesView text, BytesView comment)
     return static_cast<std::size_t>(std::ranges::count_if(std::views::split(text, '\n'), isRow));
 }
 
+Bytes withOtherLineEnds(BytesView text)
+{
+    const bool hasReturns = text.contains("\r\n");
+    Bytes converted;
+    for (const char c : text) {
+        if (c == '\n' && !hasReturns) converted += '\r';
+        if (c != '\r') converted += c;
+    }
+    return converted;
+}
+
+// The rows of a file in steps, without carriage returns.
+struct RowStream {
+    static constexpr std::size_t kStepBytes = 64U << 10U;
+
+    std::unique_ptr<TextInput> input;
+    std::uint64_t position = 0;
+    Bytes rest = {};
+
+    // Shorter than kStepBytes only at the end.
+    Result<Bytes> next()
+    {
+        while (rest.size() < kStepBytes) {
+            FS_TRY(Bytes more, readExactly(*input, position, kStepBytes));
+            if (more.empty()) break;
+            position += more.size();
+            std::erase(more, '\r');
+            rest += more;
+        }
+        Bytes step = rest.substr(0, kStepBytes);
+        rest.erase(0, step.size());
+        return step;
+    }
+};
+
+Result<RowStream> rowStreamOf(const FileShelf& shelf, const FileFacts& file)
+{
+    FS_TRY(auto input, shelf.textOf(file));
+    FS_TRY(const Bytes start, readExactly(*input, 0, RowStream::kStepBytes));
+    return RowStream{std::move(input), shelf.rowsBegin(start)};
+}
+
 }  // namespace
 
 Error copyError(const std::string& path, const std::string& original)
@@ -107,23 +149,29 @@ Result<std::optional<std::string>> FileCopies::originalOf(const FileMark& fresh)
     FS_TRY(const Bytes text, shelf_.peek(fresh.file));
     if (countRowsIn(BytesView(text).substr(shelf_.rowsBegin(text)), shelf_.dialect().comment) == 0)
         return std::optional<std::string>();
-    for (const Number number : candidatesFor(fresh.head, text)) {
-        const FileMark& known = ledger_.at(number);
-        FS_TRY(const bool isCopy, repeats(fresh, text, known));
-        if (isCopy) return std::optional(known.file.path);
+    const Bytes converted = withOtherLineEnds(text);
+    for (const Start& start :
+         {Start{text, fresh.head}, Start{converted, shelf_.headOf(converted), true}}) {
+        for (const Number number : candidatesFor(start.head, start.text)) {
+            const FileMark& known = ledger_.at(number);
+            FS_TRY(const bool isCopy, repeats(fresh, start, known));
+            if (isCopy) return std::optional(known.file.path);
+        }
     }
     return std::optional<std::string>();
 }
 
-Result<bool> FileCopies::repeats(const FileMark& fresh, BytesView text, const FileMark& known)
+Result<bool> FileCopies::repeats(const FileMark& fresh, const Start& start, const FileMark& known)
 {
+    const BytesView text = start.text;
     const std::size_t later = laterBytesOf(known.head);
     const BytesView laterRows =
-        text.substr(std::min<std::size_t>(fresh.head.firstRow.bytes, text.size())).substr(0, later);
+        text.substr(std::min<std::size_t>(start.head.firstRow.bytes, text.size())).substr(0, later);
     const bool hasOtherHeader =
         later > 0 && !known.head.all.begins(text)
         && signatureOf(laterRows.size(), crc32c(laterRows)) == signatureOfLaterRows(known.head);
-    if (known.file.path == fresh.file.path && hasOtherHeader && !known.gone) return true;
+    const bool isSavedAgain = hasOtherHeader || (start.isConverted && known.head.all.begins(text));
+    if (known.file.path == fresh.file.path && isSavedAgain && !known.gone) return true;
     if (followsRotation_ && known.family == fresh.family) return false;
     if (!known.missing && !known.gone && known.file.id != fresh.file.id) {
         const Result<Bytes> theirs = shelf_.peek(known.file);
@@ -131,40 +179,37 @@ Result<bool> FileCopies::repeats(const FileMark& fresh, BytesView text, const Fi
             return repeatsFile(fresh.file, known.file);
     }
     if (hasOtherHeader) return known.head.isFull();
-    return known.foreign ? false : repeatsMissing(fresh, text, known);
+    return known.foreign ? false : repeatsMissing(fresh, start, known);
 }
 
 Result<bool> FileCopies::repeatsFile(const FileFacts& fresh, const FileFacts& known)
 {
-    constexpr std::size_t kStepBytes = 64U << 10U;
-    FS_TRY(const auto ours, shelf_.textOf(fresh));
-    FS_TRY(const auto theirs, shelf_.textOf(known));
-    FS_TRY(Bytes a, readExactly(*ours, 0, kStepBytes));
-    FS_TRY(Bytes b, readExactly(*theirs, 0, kStepBytes));
-    const std::size_t ourStart = shelf_.rowsBegin(a);
-    const std::size_t theirStart = shelf_.rowsBegin(b);
+    FS_TRY(RowStream ours, rowStreamOf(shelf_, fresh));
+    FS_TRY(RowStream theirs, rowStreamOf(shelf_, known));
     const std::size_t rowsMin =
         shelf_.format() == RecordFormatKind::kLines ? kSharedLogLinesMin : kSharedRowsMin;
-    for (std::uint64_t at = 0, rows = 0;; at += kStepBytes) {
-        FS_TRY(a, readExactly(*ours, ourStart + at, kStepBytes));
-        FS_TRY(b, readExactly(*theirs, theirStart + at, kStepBytes));
+    for (std::size_t rows = 0;;) {
+        FS_TRY(Bytes a, ours.next());
+        FS_TRY(Bytes b, theirs.next());
         if (a.size() > b.size()) std::swap(a, b);
         if (!b.starts_with(a)) return false;
         if (rows < rowsMin) rows += countRowsIn(a, shelf_.dialect().comment);
-        if (a.size() < kStepBytes) return rows >= (a.size() == b.size() ? 1 : rowsMin);
+        if (a.size() < RowStream::kStepBytes) return rows >= (a.size() == b.size() ? 1 : rowsMin);
     }
 }
 
 // Only the checksums of what was read are left of `known`.
-Result<bool> FileCopies::repeatsMissing(const FileMark& fresh, BytesView text,
+Result<bool> FileCopies::repeatsMissing(const FileMark& fresh, const Start& start,
                                         const FileMark& known)
 {
+    const BytesView text = start.text;
     if (known.byte == 0 || !known.head.all.begins(text)) return false;
     const BytesView read = text.substr(0, known.byte);
     const std::size_t rows = countRowsIn(read.substr(std::min(shelf_.rowsBegin(text), read.size())),
                                          shelf_.dialect().comment);
     if (rows < (text.size() == known.byte || known.head.isFull() ? 1 : kSharedRowsMin))
         return false;
+    if (start.isConverted) return true;
     const Status holds = shelf_.checkBeginsWith(fresh.file, known);
     if (holds.ok() || holds.error().code == Errc::kGap) return true;
     if (holds.error().code == Errc::kNotFound) return holds.error();
