@@ -149,7 +149,8 @@ class Values(CatalogTest):
                 (2, 'c', NULL, interval '-25 hours')""")
         for expression in EXPRESSIONS.replace("\n", ";").split(";"):
             order = "" if any(f in expression for f in ("agg(", "sum(", "avg(", "max(")) else "n"
-            self.assert_same(f"SELECT {expression} FROM t" + (order and " ORDER BY n"))
+            self.assert_same(f"SELECT {expression} FROM t" + (order and " ORDER BY n"),
+                             with_types=expression != " t")  # a table has no type of its own
         query = "SELECT ROW(n, s, NULL::int), i, interval '30 hours' FROM t ORDER BY n"
         self.assertEqual(*(one.cursor(binary=True).execute(query).fetchall()
                            for one in (self.db, self.oracle)))

@@ -55,7 +55,9 @@ public:
         sql::Column& column = element_.columns[0];
         const BytesView text = sql::json::textOf(elements_[i], values_);
         if (isNull(text)) return {nullptr};
-        if (column.type.isString())
+        if (column.type.form == sql::TypeForm::kJsonb)
+            sql::readElement(column, elements_[i], values_);
+        else if (column.type.isString())
             column.texts.push_back(column.type.kind == sql::TypeKind::kJson ? elements_[i] : text);
         else if (!sql::appendParsedValue(column, text, values_))
             return irregular();

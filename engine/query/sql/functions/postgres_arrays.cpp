@@ -2,6 +2,7 @@
 
 #include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/functions.h"
+#include "engine/query/pipeline/scalar/json/json_forms.h"
 #include "engine/query/pipeline/scalar/time_input.h"
 #include "engine/query/sql/functions/postgres_rules.h"
 #include "engine/query/sql/job_zone.h"
@@ -33,13 +34,17 @@ Status convertArrayLiterals(const std::string& name, Scalars& arguments, const s
         || (!takesOneType(name) && !takesElement && !isListedIn(" @> <@ && || array_cat ", name)))
         return {};
     DataType element = innermostOf(typed->type);
-    if (!isDateOrTime(element) && (element != DataType{TypeKind::kText} || takesElement)) return {};
+    if (element.kind == TypeKind::kJson || (takesElement && !isDateOrTime(element))) return {};
     element.modifier = 0;
     if (element.isTemporal()) element.scale = preciseType(element.kind).scale;
     for (Scalar& argument : arguments) {
         if (!isConstantOf(argument, TypeKind::kText)
             || argument.text.starts_with('{') == takesElement)
             continue;
+        if (!isDateOrTime(element)) {
+            argument.text = json::arrayOfPostgresLiteral(argument.text).value_or(argument.text);
+            continue;
+        }
         const DataType type = takesElement ? element : withInnermost(typed->type, element);
         FS_TRY(argument, postgresCast(argument, type, zone));
     }

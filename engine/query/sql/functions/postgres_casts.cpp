@@ -12,6 +12,8 @@
 #include "engine/query/sql/functions/postgres_rules.h"
 #include "engine/query/sql/job_zone.h"
 
+#include <algorithm>
+
 namespace foreshard::sql::planner {
 namespace {
 
@@ -43,7 +45,7 @@ Result<Scalar> postgresText(Scalar value, const std::string& zone)
         .withAdvice("convert round(x, places) or trim_scale(x)");
 }
 
-// `type` is a date, a time or an array of texts.
+// A constant may have any type. Otherwise `type` is a date, a time or an array of texts.
 Result<Scalar> inputOfText(const Scalar& text, DataType type, const std::string& zone)
 {
     type.modifier = 0;
@@ -51,29 +53,33 @@ Result<Scalar> inputOfText(const Scalar& text, DataType type, const std::string&
         return Scalar{Scalar::Kind::kCall, type, kNullCell, "$pg_input", {text, textLiteral(zone)}};
     if (text.cell == kNullCell) return Scalar{.type = type};
     FS_TRY(const TimeZone rules, TimeZone::named(zone));
-    if (type.isArray()) {
-        Column array{type};
-        ValueContext context;
-        if (appendInputValue(array, text.text, rules, context))
-            return Scalar{Scalar::Kind::kLiteral, type, 0, std::string(array.texts[0])};
-    } else if (const std::optional<std::int64_t> cell = timeOfInput(text.text, type, rules)) {
-        return Scalar{Scalar::Kind::kLiteral, type, *cell};
-    }
+    Column value{type};
+    ValueContext context;
+    const auto read = appendInputValue(value, text.text, rules, context);
+    if (read && !type.isText()) return Scalar{Scalar::Kind::kLiteral, type, value.cells[0]};
+    if (read) return Scalar{Scalar::Kind::kLiteral, type, 0, std::string(value.texts[0])};
     FS_TRY_STATUS(type.isArray() ? text : makeCast(text, type));
     const Error invalid{Errc::kInvalid, scalarText(text, {}) + " is not a valid "
                                             + (type.isArray() ? "array" : typeText(type))};
-    return withState(
-        stateOfInvalid(type),
-        invalid.withAdvice(type.isArray() ? "write it like '{1,2}', with equally long parts"
-                                          : "write a time in the years 1 to 9999"));
+    return withState(read.error(),
+                     invalid.withAdvice(type.isArray()      ? "write it like '{1,2}'"
+                                        : type.isTemporal() ? "write a date in the years 1 to 9999"
+                                                            : "correct the value or the type"));
 }
 
-// An INTERVAL has only a length, which cannot stand for these.
+// An INTERVAL has only a length. The elements of an array do not even tell days from hours.
 bool needsCalendar(const Scalar& value)
 {
-    const std::optional<CalendarSpan> span =
-        isConstantOf(value, TypeKind::kText) ? parseCalendarSpan(value.text) : std::nullopt;
-    return span && (span->months != 0 || intervalDaysOfText(value.text) == kDaysOrHours);
+    const auto needs = [&value](BytesView text) {
+        const CalendarSpan span = parseCalendarSpan(text).value_or(CalendarSpan{});
+        return text.starts_with('P') || span.months != 0
+               || (span.days != span.micros / (kDayMs * 1000)
+                   && (span.days != 0 || value.type.isArray()));
+    };
+    if (isConstantOf(value, TypeKind::kText)) return needs(value.text);
+    ValueContext context;
+    return isConstantOf(value, TypeKind::kJson) && value.type == arrayOf({TypeKind::kText})
+           && std::ranges::any_of(elementColumn(value.text, value.type, context).texts, needs);
 }
 
 // The value from which the default dialect's cast gives PostgreSQL's result.
@@ -82,7 +88,9 @@ Result<Scalar> castOperand(Scalar value, DataType type, const std::string& zone)
     const DataType from = value.type;
     if (hasMonths(from) && type == DataType{TypeKind::kText}) return printedValue(value, zone);
     if (type.kind == TypeKind::kText) return postgresText(std::move(value), zone);
-    if (from.kind == TypeKind::kText && isDateOrTime(type)) return inputOfText(value, type, zone);
+    const bool isWritten = isConstantOf(value, TypeKind::kText) && type.kind == TypeKind::kDouble;
+    if (isWritten || (from.kind == TypeKind::kText && isDateOrTime(type)))
+        return inputOfText(value, type, zone);
     if (isReal(from) && type.isExact() && type.kind != TypeKind::kBigint)
         return makeCall("$pg_real_digits", {std::move(value)});
     if (type.isNumber() && !isReal(type) && isReal(from)) return widenedReal(std::move(value));
@@ -115,6 +123,10 @@ bool needsFitting(const Scalar& operand, DataType type)
 
 Result<Scalar> postgresCast(Scalar value, DataType type, const std::string& zone, bool isExplicit)
 {
+    if (const DataType element = innermostOf(type);
+        isConstantOf(value, TypeKind::kText) && type.isArray()
+        && (isDateOrTime(element) || element.form == TypeForm::kJsonb))
+        return inputOfText(value, type, zone);
     if (value.type.kind == TypeKind::kText && type.isArray()
         && innermostOf(type).kind != TypeKind::kJson) {
         FS_TRY(value, inputOfText(value, arrayOf({TypeKind::kText}), {}));
@@ -125,13 +137,13 @@ Result<Scalar> postgresCast(Scalar value, DataType type, const std::string& zone
                                                    + "' is not a valid " + typeText(type)}
                              .withAdvice("write it like '{1,2}', with elements of that type"));
     }
+    if (isExplicit && innermostOf(type).kind == TypeKind::kInterval && needsCalendar(value))
+        type = withInnermost(type, postgresIntervalType());
     if (castsElements(value.type, type))
         return castElements(std::move(value), type, [&](Scalar element) {
             return postgresCast(std::move(element), innermostOf(type), zone, isExplicit);
         });
     if (isExplicit && type.scale == kAnyScale) type = numericTypeOf(value, type);
-    if (isExplicit && type.kind == TypeKind::kInterval && needsCalendar(value))
-        type = postgresIntervalType();
     if (type.kind == TypeKind::kInterval)
         type.modifier = isConstantOf(value, TypeKind::kText) ? intervalDaysOfText(value.text)
                         : value.type.kind == type.kind       ? value.type.modifier

@@ -1,6 +1,7 @@
 #include "engine/query/pipeline/scalar/functions.h"
 #include "engine/query/pipeline/scalar/time_input.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/pipeline/scalar/value_input.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/sql/functions/postgres_rules.h"
 #include "engine/query/sql/job_zone.h"
@@ -68,9 +69,9 @@ Result<Scalar> fieldOfTime(const std::string& name, const Scalars& pair, const s
 bool isTimeLiteral(const Scalar& value)
 {
     const DataType local{TypeKind::kTimestamp, 0, TypeForm::kLocal};
-    // A number is also a span in seconds.
-    return isConstantOf(value, TypeKind::kText) && !parseCalendarSpan(value.text)
-           && timeOfInput(value.text, local, {});
+    Column time{local};
+    ValueContext context;
+    return isConstantOf(value, TypeKind::kText) && appendInputValue(time, value.text, {}, context);
 }
 
 // Converts the texts beside a TIME, which may have an offset.
