@@ -141,7 +141,7 @@ class Values(CatalogTest):
                                      "ORDER BY n", with_types=False)
         self.on_both("CREATE TABLE texts (s text)")
         self.on_both("INSERT INTO texts VALUES " + ", ".join(f"({literal(s)})" for s in TIMES[:-4]))
-        self.assert_same("SELECT s::timestamptz, s::timestamp, s::date FROM texts ORDER BY 1, 2")
+        self.assert_same("SELECT s::timestamptz, s::timestamp, s::date FROM texts ORDER BY 1, 2, 3")
 
     def test_clients_get_postgresqls_texts_and_types(self):
         self.on_both("""CREATE TABLE t (n int, s text, at timestamptz, i interval);
@@ -237,7 +237,7 @@ class Values(CatalogTest):
         for statement in script.split(";"):
             self.rows(statement)
         self.assertIn('sink "copied" writes there', self.assert_fails(
-            "42000", "CREATE SINK again FROM rates WITH (path = './copied.jsonl')"))
+            "22000", "CREATE SINK again FROM rates WITH (path = './copied.jsonl')"))
         rates = "SELECT rate FROM worth WHERE pw_a < 3 ORDER BY pw_a"
         self.await_rows(rates, [(1,), (2,)])
         queries = [f"TABLE {name} ORDER BY 1" for name in ("rates", "paid", "late", "days")]

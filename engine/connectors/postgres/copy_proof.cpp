@@ -113,6 +113,7 @@ Status revalidate(const DatabaseTable& table, TableCopy& copy)
             if (old != copy.columns.end()) column.place = old->place;
         }
     }
+    now.isUnread = copy.isUnread;
     copy = std::move(now);
     return doubt.empty() ? Status{} : table.changed(doubt);
 }

@@ -138,11 +138,11 @@ private:
         } else if (name == "freeze") {
             readTruth();
         } else if (name == "delimiter" || name == "escape") {
-            FS_TRY(name == "escape" ? format_.escape : format_.delimiter, readCharacter());
+            FS_TRY((name == "escape" ? format_.escape : format_.delimiter), readCharacter());
         } else if (name == "quote") {
             FS_TRY(format_.quote, readCharacter());
         } else if (name == "null" || name == "default") {
-            FS_TRY(name == "null" ? format_.null : format_.defaultMark, readString());
+            FS_TRY((name == "null" ? format_.null : format_.defaultMark), readString());
         } else if (name == "encoding") {
             FS_TRY(const std::string written, readString());
             FS_TRY(const ClientEncoding encoding, ClientEncoding::named(written));
