@@ -16,7 +16,7 @@ import tempfile
 import unittest
 from typing import Any, Optional
 
-from program import PROGRAM, rows_of
+from program import FLINK, PROGRAM, rows_of
 
 RELEASED = pathlib.Path(__file__).resolve().with_name("released")
 STAMP = "foreshard data format 6\n"
@@ -144,6 +144,8 @@ class ReleasedTest(unittest.TestCase):
                         if cell[0].lstrip("_") not in ("shard", "n", "i", "of", "crc")])
         fresh = shutil.copytree(self.folder, self.folder.with_name("fresh"),
                                 ignore=shutil.ignore_patterns("d", "out.*"))
+        if (fresh / "job.sql").exists():  # a new job has other defaults
+            (fresh / "job.sql").write_text(f"{FLINK} SET on_error = 'skip'; {self.read('job.sql')}")
         subprocess.run([PROGRAM, "run", "--data", "d", *self.arguments, "--until-end",
                         "--predictor", "off"], cwd=fresh, check=True, capture_output=True)
         expected = map(json.loads, (fresh / name).read_text().splitlines())

@@ -455,7 +455,7 @@ class Values(ChangelogTest):
                      "path = 't.jsonl'", "SELECT window_start, sum(total) FROM tumble(t, at, '1s') "
                      "GROUP BY window_start, window_end")
         self.assertEqual(self.apply(*rows, {"total": 1, "at": "1970-01-01T00:00:05Z"}),
-                         ["1970-01-01T00:00:05.000Z|7.66"])
+                         ["1970-01-01T00:00:05.000|7.66"])
         self.declare('"payload.day" BIGINT', "path = 't.jsonl'")
         self.assertEqual(self.apply(*rows), ["1", "2"])
 

@@ -96,6 +96,17 @@ class DefaultDialect(ProgramTest):
         self.assertEqual(self.results("--view", "result_2")[1:],
                          [["2026-03-28T00:00:00.000", "1"], ["2026-03-29T00:00:00.000", "1"]])
 
+    def test_a_temporal_join_compares_local_times_in_a_time_zone(self):
+        self.append("u.csv", "k,at", "1,2026-03-01 10:15", "1,2026-03-01 10:45")
+        self.append("v.jsonl", '{"k": 1, "at": "2026-03-01 10:00"}',
+                    '{"k": 1, "at": "2026-03-01 10:30"}')
+        table = "CREATE TABLE {} (k INT {}, at TIMESTAMP, WATERMARK FOR at AS at) WITH ({});"
+        self.run_job("SET time_zone = 'America/Bogota';" + table.format("u", "", "path = 'u.csv'")
+                     + table.format("v", "PRIMARY KEY", "path = 'v.jsonl', envelope = 'upsert'")
+                     + """SELECT to_char(u.at, 'HH24:MI') AS at, to_char(v.at, 'HH24:MI') AS since
+                          FROM u JOIN v FOR SYSTEM_TIME AS OF u.at USING (k)""")
+        self.assertEqual(self.results()[1:], [["10:15", "10:00"], ["10:45", "10:30"]])
+
 
 if __name__ == "__main__":
     unittest.main()

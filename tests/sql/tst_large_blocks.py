@@ -126,7 +126,7 @@ class LargeBlocks(ProgramTest):
         job = "--query", TABLE.format("") + "SELECT k, v AS _n, ts FROM t", "--sink"
         self.finish(*job, "jsonl:o.jsonl?plain=true")
         self.assertEqual(self.read("o.jsonl"),
-                         '{"k":"a\\"b","_n":null,"ts":"2026-03-01T10:00:00.000Z"}\n')
+                         '{"k":"a\\"b","_n":null,"ts":"2026-03-01T10:00:00.000"}\n')
         self.assertIn("contains plain jsonl", self.finish(*job, "jsonl:o.jsonl", code=2).stderr)
 
     def test_rewriting_a_plain_sink_replaces_its_rotated_files_and_keeps_its_form(self):

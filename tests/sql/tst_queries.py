@@ -59,7 +59,7 @@ class Queries(ProgramTest):
     def test_declared_functions(self):
         self.check({"SELECT twice(v), label(k, NULL), known(k, NULL) FROM t WHERE v > 2":
                     "6,a6, 18,b6,",
-                    "SELECT twice(sum(twice(v))) FROM t": "60"}, setup="""
+                    "SELECT twice(sum(twice(v))::bigint) FROM t": "60"}, setup="""
             CREATE FUNCTION twice(n INT) RETURNS BIGINT IMMUTABLE RETURN 2 * n;
             CREATE FUNCTION label(name TEXT, n INT) RETURNS TEXT LANGUAGE SQL
                 AS 'SELECT name || twice(coalesce(n, 3))';

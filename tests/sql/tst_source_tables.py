@@ -33,7 +33,7 @@ class SourceTables(ProgramTest):
         self.append("t.csv", "ID,Note,ts,doc", '9223372036854775807,"",1772359200123,[1]',
                     "-1,,2026-03-01 10:00:00.5,", "9223372036854775808,,,", ",a,,",
                     "2,,2026-02-30 10:00:00,", "3,,,[1")
-        self.assertEqual(self.select("id BIGINT NOT NULL, note TEXT, ts TIMESTAMP, doc JSON",
+        self.assertEqual(self.select("id BIGINT NOT NULL, note TEXT, ts TIMESTAMPTZ, doc JSON",
                                      "uri = 'csv:t.csv'",
                                      "SELECT id, note IS NULL, ts, doc FROM t"),
                          ["-1|true|2026-03-01T10:00:00.500Z|",
@@ -52,7 +52,7 @@ class SourceTables(ProgramTest):
     def test_each_table_has_its_own_dialect(self):
         self.append("t.csv", "n;ts;day", "1.234,5;01.03.2026 00:30;01.03.2026 00:00", "-;-;-")
         self.append("u.csv", "day,ts,n", "2026-03-01,2026-03-01 00:30,1.25")
-        columns = "n DECIMAL(9, 2), ts TIMESTAMP, day DATE"
+        columns = "n DECIMAL(9, 2), ts TIMESTAMPTZ, day DATE"
         self.assertEqual(self.select(
             columns, """uri = 'csv:t.csv', delimiter = ';', decimal = ',', thousands = '.',
                 "null" = '-', time_format = '%d.%m.%Y %H:%M', time_zone = 'Europe/Berlin'""",
@@ -90,7 +90,7 @@ class SourceTables(ProgramTest):
                 {"n": "1.5", "ts": 1772359200123456, "day": 20513}, {"n": 2, "ts": 5000},
                 {"n": {"scale": 2, "value": "AU0="}, "ts": "2026-03-01T11:00:00+01:00"},
                 {"n": "BNI="})))
-        self.assertEqual(self.select("n DECIMAL(9, 2), ts TIMESTAMP, day DATE", DEBEZIUM), [
+        self.assertEqual(self.select("n DECIMAL(9, 2), ts TIMESTAMPTZ, day DATE", DEBEZIUM), [
             "-123.40|1970-01-01T00:00:00.005Z|1969-12-31",
             "1.50|2026-03-01T10:00:00.123456Z|2026-03-01", "2.00|1970-01-01T00:00:00.005Z|",
             "3.33|2026-03-01T10:00:00.000Z|"])

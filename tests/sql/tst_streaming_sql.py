@@ -6,7 +6,7 @@ import sqlite3
 import time
 import unittest
 
-from program import ProgramTest, rows_of
+from program import FLINK, ProgramTest, rows_of
 
 EVENTS = """CREATE TABLE t (k TEXT, v BIGINT, ts TIMESTAMP, WATERMARK FOR ts AS ts)
     WITH (path = 't.csv', max_future = 'off');"""
@@ -36,8 +36,9 @@ class StreamingSql(ProgramTest):
         self.append("t.csv", "k,v,ts", "a,1,2026-03-28 23:59:59", "a,2,2026-03-29 00:00:00",
                     "a,4,2026-03-29 23:59:59", "a,8,2026-03-30 00:00:00",
                     "a,16,2026-04-01 00:30:00")
+        instants = EVENTS.replace("TIMESTAMP", "TIMESTAMPTZ")
         sizes = {"day": "'1' DAY", "week": "'1 week'", "month": "'1' MONTH"}
-        self.finish("--query", "SET time_zone = 'Europe/Berlin';" + EVENTS + "".join(
+        self.finish("--query", "SET time_zone = 'Europe/Berlin';" + instants + "".join(
             f"""CREATE MATERIALIZED VIEW per_{name} AS SELECT date(window_start), sum(v),
             timestampdiff(HOUR, window_start, window_end) FROM tumble(t, ts, INTERVAL {size})
             GROUP BY window_start, window_end;""" for name, size in sizes.items()))
@@ -59,7 +60,7 @@ class StreamingSql(ProgramTest):
             "to_timestamp(s)": same, "to_timestamp(s, 'yyyy-MM-dd HH:mm:ss')": same,
             "to_timestamp(s || '+01', 'yyyy-MM-dd HH:mm:ssX')": same,
             "make_timestamp(2026, 3, 29, 0, 30, 0)": same, "d + TIME '00:30'": same}
-        self.answer(f"""SET time_zone = 'Europe/Berlin';
+        self.answer(f"""{FLINK} SET time_zone = 'Europe/Berlin';
             CREATE TABLE z (ts TIMESTAMPTZ, d DATE, s TEXT) WITH (path = 'z.csv');
             SELECT {", ".join(expected)} FROM z""")
         self.assertEqual(dict(zip(expected, self.results()[1])), expected)
@@ -125,7 +126,7 @@ class StreamingSql(ProgramTest):
                                            "source": {"table": "r", "ts_ms": 1_772_359_200_000}}))
         self.assertEqual(self.answer("""CREATE TABLE r (k BIGINT PRIMARY KEY,
             name TEXT METADATA FROM 'value.source.table' VIRTUAL,
-            changed TIMESTAMP(3) METADATA FROM 'source.timestamp' VIRTUAL)
+            changed TIMESTAMP_LTZ(3) METADATA FROM 'source.timestamp' VIRTUAL)
             WITH (path = 'r.jsonl', envelope = 'debezium'); SELECT * FROM r"""),
                          "1,r,2026-03-01T10:00:00.000Z")
 

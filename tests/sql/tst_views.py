@@ -38,7 +38,7 @@ class Views(ProgramTest):
                     "9007199254740992,1234567890123456.78,9,2026-03-01,2026-03-02 09:00:00,false",
                     '-5,,"a,b",2026-03-03,2026-03-03 00:00:00,true')
         self.finish("--query", """CREATE TABLE t (id BIGINT, price DECIMAL(18, 2), name TEXT,
-            day DATE, ts TIMESTAMP, paid BOOLEAN) WITH (uri = 'csv:t.csv'); SELECT * FROM t""")
+            day DATE, ts TIMESTAMPTZ, paid BOOLEAN) WITH (uri = 'csv:t.csv'); SELECT * FROM t""")
         low, high = "9007199254740992", "9007199254740993"
         for flags, ids in [((), ["-5", low, high, ""]),
                            (("--limit", 2), ["-5", low]),
@@ -59,7 +59,7 @@ class Views(ProgramTest):
         self.assertIn("one row", self.refusal("results", "--where", "paid GROUP BY id"))
 
     def test_view_is_chosen_by_name_and_other_queries_are_refused(self):
-        self.run_query("""CREATE MATERIALIZED VIEW Total AS SELECT count(*) AS n FROM t;
+        self.run_query("""CREATE MATERIALIZED VIEW "Total" AS SELECT count(*) AS n FROM t;
             CREATE MATERIALIZED VIEW ones AS SELECT nullif(k, 0) AS k FROM t WHERE k < 2""", 10)
         first = self.call("results", "--data", "data")
         self.assertEqual(first.stdout, "n\n10\n")
@@ -130,7 +130,7 @@ class Views(ProgramTest):
 
     def test_locate_follows_a_record_through_its_window(self):
         self.run_query(f"""CREATE VIEW w AS {WINDOWS};
-            CREATE MATERIALIZED VIEW a AS SELECT n, sum(k), max(window_end) FROM w GROUP BY n""",
+            CREATE MATERIALIZED VIEW a AS SELECT n, max(k), max(window_end) FROM w GROUP BY n""",
                        40)
         hit = self.locate(13)["hits"][-1]
         self.assertEqual((hit["stage"], hit["records"]), (2, 1))

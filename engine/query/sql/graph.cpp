@@ -216,6 +216,11 @@ ColumnId Graph::columnFor(const Scalar& value, const std::string& name, Definiti
 
 std::string Graph::describe(const Scalar& value) const
 {
+    // PostgreSQL's sum and avg read a BIGINT column in this way, which changes no value.
+    if (value.kind == Scalar::Kind::kCall && value.text == "cast" && value.type.scale == 0
+        && value.type.kind == TypeKind::kDecimal
+        && value.arguments[0].type.kind == TypeKind::kBigint)
+        return describe(value.arguments[0]);
     const std::string text = isColumn(value) ? field(idOf(value)).name : scalarText(value, fields_);
     return text.size() <= kNameBytesMax ? text : "expression";
 }

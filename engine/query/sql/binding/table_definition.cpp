@@ -365,6 +365,8 @@ Status TableDefinition::bindWatermark(Node& source, Relation& rows, Definitions&
             return refusedAt(watermark_[0].at, "a watermark on this computed column",
                              "compute it from the record's fields");
         scan.computedTime = computed.mapped();
+    } else if (time.type.form == TypeForm::kLocal && !jobZone_.empty()) {
+        scan.computedTime = time;  // the record parser would convert it from the zone
     }
     scan.time = idOf(time);
     scan.delayMs = -shift->byMs;
