@@ -28,7 +28,7 @@
 #include "engine/connectors/source/source_doors.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/query/pipeline/table/describe_job.h"
-#include "engine/server/sql/column_inference.h"
+#include "engine/server/host/number_forms.h"
 
 #include <algorithm>
 #include <charconv>

@@ -46,16 +46,6 @@ Error endlessRow(std::uint64_t line)
           "remove or split that line, and run again"};
 }
 
-Error grownLastRow(const SourcePosition& at)
-{
-    return Error{Errc::kInvalid,
-                 "the last row had no line break and was read as complete, but its line now "
-                 "continues after byte "
-                     + std::to_string(at.byte)}
-        .withAdvice("if the new text is another row, insert a line break before it; otherwise "
-                    "the results have a wrong row, so read the file again with a new job");
-}
-
 Error tooMuchLetText()
 {
     return {Errc::kInvalid, "--let makes more than " + std::to_string(kUnsplitLetBytesMax >> 20U)
@@ -109,16 +99,13 @@ Status RecordParser::flush(ParsedBatch& out)
     return status;
 }
 
-bool RecordParser::hasUnendedLine() const
+Status RecordParser::finishLine(ParsedBatch& out, const std::function<bool()>& isLast)
 {
     const BytesView text = pending();
-    if (text.empty() || text.ends_with('\n') || kind_ == RecordFormatKind::kJson) return false;
+    if (text.empty() || text.ends_with('\n') || kind_ == RecordFormatKind::kJson) return {};
     const bool isHeader = headerPending_ && dialect_.header && !text.contains('\n');
-    return !isHeader && !insideLongLine_ && !longRow_.isWaiting() && openRowLine() == 0;
-}
-
-Status RecordParser::finishLine(ParsedBatch& out)
-{
+    if (isHeader || insideLongLine_ || longRow_.isWaiting() || openRowLine() != 0 || !isLast())
+        return {};
     FS_TRY_STATUS(takeHead(true, out, kNoLimit));
     behindFinishedLine_ = pendingBytes() == 0;
     return {};
@@ -160,8 +147,6 @@ Status RecordParser::take(bool end, ParsedBatch& out, std::size_t recordsMax, st
         RowCut cut = nextCut(pending.substr(used), end);
         if (used == 0 && longRow_.isEndless()) return endlessRow(position_.line + 1);
         if (cut.length == 0) break;
-        if (cut.reason == RejectReason::kGrownLine && refusesGrownLines_)
-            return grownLastRow(position_);
         if (cut.reason == kOtherHeader) {
             if (used > 0) break;
             return Error{Errc::kInvalid, "line " + std::to_string(position_.line + 1)

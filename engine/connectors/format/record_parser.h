@@ -22,6 +22,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <span>
@@ -75,12 +76,9 @@ public:
 
     // Takes all that is pending, though more may come: a row that lacks its end is kTornRow.
     Status flush(ParsedBatch& out);
-    // What is pending ends in a row without a line end, outside any quote over several lines.
-    bool hasUnendedLine() const;
-    // Takes that row as complete. More of its line is kGrownLine. REQUIRES: hasUnendedLine().
-    Status finishLine(ParsedBatch& out);
-    // From now on, feed() fails with kInvalid instead of rejecting a row as kGrownLine.
-    void refuseGrownLines() { refusesGrownLines_ = true; }
+    // Takes a pending row without a line end as complete, if `isLast` says so. More of its line is
+    // kGrownLine. Leaves a header, and a row whose quote spans lines.
+    Status finishLine(ParsedBatch& out, const std::function<bool()>& isLast);
     // What is pending may be a whole record, which only the beginning of the next one would prove.
     bool awaitsNextRecord() const
     {
@@ -131,7 +129,6 @@ private:
     bool headChecked_ = false;
     bool insideLongLine_ = false;
     bool behindFinishedLine_ = false;
-    bool refusesGrownLines_ = false;
     SourcePosition position_;
     Bytes pending_;
     std::size_t begin_ = 0;  // of the first pending byte

@@ -1,37 +1,67 @@
 #include "engine/connectors/parquet/parquet_copies.h"
 
 #include "engine/common/base/crc32c.h"
+#include "engine/connectors/format/csv/csv_header.h"
+#include "engine/connectors/parquet/column_text.h"
 
 #include <algorithm>
+#include <array>
 #include <ranges>
+#include <span>
 
 namespace foreshard {
 namespace {
 
 constexpr std::uint64_t kComparedRowsMax = 16;
 
-// Element i is the checksum of the rows up to row i.
-Result<std::vector<std::uint32_t>> checksumsOfFirstRows(ParquetFile& file)
+bool hasSmallValues(const ParquetColumn& column)
 {
-    std::vector<std::uint32_t> all;
-    for (std::uint64_t row = 0; row < std::min(file.rows(), kComparedRowsMax); ++row) {
-        FS_TRY(const Bytes text, file.rowJson(row));
-        all.push_back(crc32c(text, all.empty() ? 0 : all.back()));
-    }
-    return all;
+    constexpr std::array kKinds{
+        ParquetKind::kInteger,   ParquetKind::kDouble, ParquetKind::kDecimal, ParquetKind::kInstant,
+        ParquetKind::kLocalTime, ParquetKind::kDate,   ParquetKind::kUuid};
+    return std::ranges::contains(kKinds, column.kind);
 }
 
-FileHead::Prefix headOfRows(const std::vector<std::uint32_t>& checksums)
+// As JSON, with the used columns, those of partition folders, and a few others that are cheap.
+Result<std::vector<Bytes>> firstRowsOf(ParquetFile& file, const std::vector<std::string>& used)
 {
-    return {static_cast<std::uint32_t>(checksums.size()), checksums.empty() ? 0 : checksums.back()};
+    constexpr int kUnusedColumnsMax = 4;
+    std::vector<std::string> names;
+    int unused = 0;
+    for (std::size_t i = 0; i < file.columnNames().size(); ++i) {
+        const std::string& name = file.columnNames()[i];
+        const auto isIt = [&name](const auto& one) { return !columnsNamed(one, {name}).empty(); };
+        if (i >= file.schema().size() || std::ranges::any_of(used, isIt)
+            || (hasSmallValues(file.schema()[i]) && ++unused <= kUnusedColumnsMax))
+            names.push_back(name);
+    }
+    const std::size_t count = std::min(file.rows(), kComparedRowsMax);
+    std::vector<Bytes> rows;
+    while (!names.empty() && rows.size() < count) {
+        FS_TRY(const ParquetChunk chunk,
+               file.read(names, rows.size(), count - rows.size(), 256U << 10U));
+        const ParquetColumns columns = chunk.columns();
+        for (std::size_t row = 0; row < chunk.rows; ++row)
+            appendRowJson(rows.emplace_back(), columns, row);
+    }
+    return rows;
+}
+
+FileHead::Prefix headOfRows(std::span<const Bytes> rows)
+{
+    FileHead::Prefix head{static_cast<std::uint32_t>(rows.size())};
+    for (const Bytes& row : rows)
+        head.crc = crc32c(row, head.crc);
+    return head;
 }
 
 std::string_view parentOfFile(std::string_view path) { return path.substr(0, path.rfind('/') + 1); }
 
 }  // namespace
 
-ParquetCopies::ParquetCopies(ParquetDataset& dataset, FileLedger& ledger)
-    : dataset_(dataset), ledger_(ledger)
+ParquetCopies::ParquetCopies(ParquetDataset& dataset, FileLedger& ledger,
+                             std::vector<std::string> usedColumns)
+    : dataset_(dataset), ledger_(ledger), usedColumns_(std::move(usedColumns))
 {
     for (const auto& [number, mark] : ledger.marks())
         if (mark.line > 0) index(number);
@@ -77,65 +107,83 @@ void ParquetCopies::learnForeign(Number number)
     if (known == ledger_.foreignMarks().end() || known->second.gone || known->second.head.hasRow())
         return;
     const auto file = dataset_.openSeparately(known->second);
-    const auto checksums = file.ok() ? checksumsOfFirstRows(**file) : file.error();
-    if (!checksums.ok() || checksums->empty()) return;
+    const auto rows = file.ok() ? firstRowsOf(**file, usedColumns_) : file.error();
+    if (!rows.ok()) return;
     FileMark& mark = ledger_.change(number);
-    mark.head = {headOfRows(*checksums), {0, (*file)->checksum()}};
-    mark.hash = (*file)->rows();
-    index(number);
+    mark.head = {headOfRows(*rows), {0, (*file)->checksum()}};
+    if (mark.head.hasRow()) index(number);
 }
 
-// True also if the other file is gone.
-bool ParquetCopies::endsAlike(ParquetFile& file, const FileMark& known)
+// The ledger forgets old marks.
+const FileMark* ParquetCopies::otherMark(Number other, Number own) const
 {
-    if (known.hash <= kComparedRowsMax) return true;
-    const auto other = dataset_.openSeparately(known);
-    if (!other.ok() || (*other)->checksum() != known.head.all.crc) return true;
-    const std::uint64_t last = std::min(file.rows(), (*other)->rows()) - 1;
-    const Result<Bytes> ours = file.rowJson(last);
-    const Result<Bytes> theirs = (*other)->rowJson(last);
-    return !ours.ok() || !theirs.ok() || *ours == *theirs;
+    const bool isKept = ledger_.marks().contains(other) || ledger_.foreignMarks().contains(other);
+    return other != own && isKept ? &ledger_.at(other) : nullptr;
+}
+
+std::optional<bool> ParquetCopies::beginsWith(const FileMark& fresh, const FileMark& known)
+{
+    const auto ours = dataset_.openSeparately(fresh);
+    const auto theirs = dataset_.openSeparately(known);
+    if (!ours.ok() || !theirs.ok() || (*theirs)->checksum() != known.head.all.crc) return {};
+    const std::uint64_t last = std::min((*ours)->rows(), (*theirs)->rows()) - 1;
+    for (const std::uint64_t row : {std::uint64_t{0}, last}) {
+        const Result<Bytes> a = (*ours)->rowJson(row);
+        const Result<Bytes> b = (*theirs)->rowJson(row);
+        if (!a.ok() || !b.ok()) return {};
+        if (*a != *b) return false;
+    }
+    return true;
+}
+
+// Among the files whose first rows are not known.
+const FileMark* ParquetCopies::findByFooter(Number number, const ParquetFile& file)
+{
+    const FileFacts& facts = ledger_.at(number).file;
+    for (auto [at, end] = withoutRowsBySize_.equal_range(facts.size); at != end; ++at) {
+        learnForeign(at->second);
+        const FileMark* const known = otherMark(at->second, number);
+        if (known == nullptr) continue;
+        const bool isRenamed = known->gone && known->file.id == facts.id;
+        if (isRenamed
+            || (known->head.all.crc == file.checksum()
+                && parentOfFile(known->file.path) == parentOfFile(facts.path)))
+            return known;
+    }
+    return nullptr;
+}
+
+const FileMark* ParquetCopies::findByRows(Number number, const ParquetFile& file,
+                                          const std::vector<Bytes>& rows)
+{
+    constexpr int kCandidatesMax = 8;
+    for (std::uint32_t count = 1; count <= rows.size(); ++count) {
+        // One equal row may be chance, unless the next one also was a whole file.
+        if (count == 1 && rows.size() > 1 && !byFirstRows_.contains({1, crc32c(rows[1])})) continue;
+        const auto first = std::span(rows).first(count);
+        // Equal values in a few columns are no proof if they are the same in every row.
+        const bool isVaried = std::ranges::count(first, rows.front()) < count;
+        auto [at, end] = byFirstRows_.equal_range({count, headOfRows(first).crc});
+        for (int tried = 0; at != end && tried < kCandidatesMax; ++at, ++tried) {
+            const FileMark* const known = otherMark(at->second, number);
+            if (known == nullptr) continue;
+            const bool isLikely = isVaried || known->head.all.crc == file.checksum();
+            if (beginsWith(ledger_.at(number), *known).value_or(isLikely)) return known;
+        }
+    }
+    return nullptr;
 }
 
 Result<std::optional<std::string>> ParquetCopies::originalOf(Number number)
 {
     FS_TRY(const auto file, dataset_.openSeparately(ledger_.at(number)));
-    // The rows of a file with an unreadable column, which the job may not use, stay unknown.
-    const auto read = checksumsOfFirstRows(*file);
-    if (!read.ok() && read.error().code == Errc::kUnavailable) return read.error();
-    const std::vector<std::uint32_t> checksums = read.ok() ? *read : std::vector<std::uint32_t>();
-    const auto find = [this, number](Number other) -> const FileMark* {
-        const bool isKept =
-            ledger_.marks().contains(other) || ledger_.foreignMarks().contains(other);
-        return other != number && isKept ? &ledger_.at(other) : nullptr;
-    };
-    const FileFacts facts = ledger_.at(number).file;
-    for (auto [at, end] = withoutRowsBySize_.equal_range(facts.size); at != end; ++at) {
-        learnForeign(at->second);
-        const FileMark* const known = find(at->second);
-        if (known == nullptr || file->rows() == 0) continue;
-        const bool isRenamed = known->gone && known->file.id == facts.id;
-        if (isRenamed
-            || (known->head.all.crc == file->checksum()
-                && parentOfFile(known->file.path) == parentOfFile(facts.path)))
-            return std::optional(known->file.path);
-    }
-    for (std::uint32_t rows = 1; rows <= checksums.size(); ++rows) {
-        // One equal row may be chance, unless the next one also was a whole file.
-        if (rows == 1 && file->rows() > 1) {
-            FS_TRY(const Bytes second, file->rowJson(1));
-            if (!byFirstRows_.contains({1, crc32c(second)})) continue;
-        }
-        for (auto [at, end] = byFirstRows_.equal_range({rows, checksums[rows - 1]}); at != end;
-             ++at)
-            if (const FileMark* const known = find(at->second);
-                known != nullptr && endsAlike(*file, *known))
-                return std::optional(known->file.path);
-    }
-    FileMark& mark = ledger_.change(number);
-    mark.head = {headOfRows(checksums), {0, file->checksum()}};
-    mark.hash = file->rows();
-    if (file->rows() > 0) index(number);
+    if (file->rows() == 0) return std::optional<std::string>();
+    FS_TRY(const std::vector<Bytes> rows, firstRowsOf(*file, usedColumns_));
+    const FileMark* known = findByFooter(number, *file);
+    if (known == nullptr) known = findByRows(number, *file, rows);
+    if (known != nullptr) return std::optional(known->file.path);
+    ledger_.change(number).head = {headOfRows(rows), {0, file->checksum()}};
+    index(number);
     return std::optional<std::string>();
 }
 

@@ -10,8 +10,9 @@ namespace foreshard {
 
 class ParquetCopies {
 public:
-    // Both outlive it.
-    ParquetCopies(ParquetDataset& dataset, FileLedger& ledger);
+    // The first two outlive it.
+    ParquetCopies(ParquetDataset& dataset, FileLedger& ledger,
+                  std::vector<std::string> usedColumns);
 
     // After each listing, with the files of the other partitions. Reads the first rows of a few.
     void noteForeign(const std::vector<const StoredFile*>& files);
@@ -23,10 +24,16 @@ private:
 
     void index(Number number);
     void learnForeign(Number number);
-    bool endsAlike(ParquetFile& file, const FileMark& known);
+    const FileMark* otherMark(Number other, Number own) const;
+    const FileMark* findByFooter(Number number, const ParquetFile& file);
+    const FileMark* findByRows(Number number, const ParquetFile& file,
+                               const std::vector<Bytes>& rows);
+    // Compares whole rows. Nothing: the known file is gone.
+    std::optional<bool> beginsWith(const FileMark& fresh, const FileMark& known);
 
     ParquetDataset& dataset_;
     FileLedger& ledger_;
+    std::vector<std::string> usedColumns_;
     std::multimap<std::pair<std::uint32_t, std::uint32_t>, Number> byFirstRows_;  // count and CRC
     std::multimap<std::uint64_t, Number> withoutRowsBySize_;
     std::deque<Number> unlearned_;

@@ -41,7 +41,8 @@ public:
           finishAtEnd_(request.finishAtEnd),
           toleratesMissingColumns_(dialect.unionByName)
     {
-        if (!dialect.allowsCopies) copies_.emplace(dataset_, ledger_);
+        if (!allowsCopies(request.schema, request.help.only.value_or(0)))
+            copies_.emplace(dataset_, ledger_, records_.requiredColumns());
         if (mergesFiles(request.schema, doors_, request.help.only.value_or(0)))
             merge_.emplace(request, check, ledger_, [this](Mark mark) { dataset_.close(mark); });
     }
@@ -195,8 +196,8 @@ void ParquetSource::reportDifferences()
     reportedDeletions_ = deleted;
     warn(example + (deleted == 1 ? " was" : " and " + std::to_string(deleted - 1) + " more were")
          + " deleted after being read: the results keep those rows, and count them twice if they "
-           "were rewritten into new files in another order: for the folder's present rows, run the job "
-           "with a new data directory");
+           "were rewritten into new files in another order: for the folder's present rows, run "
+           "the job with a new data directory");
 }
 
 void ParquetSource::noteFile(Mark number, const StoredFile& file)

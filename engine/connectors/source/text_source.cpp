@@ -44,6 +44,16 @@ Error cutError(const std::string& uri, const SourcePosition& position)
                 + ", where reading stopped: restore the whole file, or use a new data directory"};
 }
 
+Error grownLastRow(std::uint64_t byte)
+{
+    return Error{Errc::kInvalid,
+                 "the last row had no line break and was read as complete, but its line now "
+                 "continues after byte "
+                     + std::to_string(byte)}
+        .withAdvice("if the new text is another row, insert a line break before it; otherwise "
+                    "the results have a wrong row, so read the file again with a new job");
+}
+
 // Compares a file with what was taken from it, and sets the fingerprint to the position.
 Status checkUnchanged(TextSource::Parts& parts, const SourcePosition& at, StoredStream& stored)
 {
@@ -123,7 +133,6 @@ Result<std::unique_ptr<TextSource>> TextSource::open(Options options,
                                                      StoredStream* stored)
 {
     Parts parts{std::move(options), std::move(input), std::move(parser)};
-    if (!parts.finishAtEnd && parts.input->seekable()) parts.parser->refuseGrownLines();
     if (resumeAt.byte > 0) {
         StoredStream unknown;
         StoredStream& known = stored != nullptr ? *stored : unknown;
@@ -213,10 +222,14 @@ Result<Source::Batch> TextSource::take(std::size_t bytesMax, std::size_t records
             if ((whole && !parser.hasBacklog()) || writerLeft)
                 FS_TRY_STATUS(parser.flush(batch.parsed));
             // Many editors save a file without a final line break.
-            if (caughtUp_ && !keepsUnendedLine_ && parser.hasUnendedLine()
-                && parts_.input->isAbandoned() && !hasGrown())
-                FS_TRY_STATUS(parser.finishLine(batch.parsed));
+            const auto isLast = [this] { return input().isAbandoned() && !hasGrown(); };
+            if (caughtUp_ && !keepsUnendedLine_)
+                FS_TRY_STATUS(parser.finishLine(batch.parsed, isLast));
         }
+        const RecordColumns& records = batch.parsed.records;
+        if (!parts_.finishAtEnd && replayable() && !records.empty()
+            && records[0].reason == RejectReason::kGrownLine)
+            return grownLastRow(begin);
     }
     if (!batch.parsed.records.empty()) movedAt_ = now;
     if (!wasWaiting || !batch.parsed.records.empty()) longRowSince_ = now;

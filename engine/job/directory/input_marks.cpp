@@ -6,7 +6,6 @@
 #include "engine/connectors/source/text_input.h"
 
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 #include <glob.h>
 #include <span>
@@ -104,18 +103,15 @@ std::size_t noteNewestFile(const InputPath& input, ProgressMarks& marks)
 
 std::function<void(ProgressMarks&)> inputRecorderOf(const StreamSchema& schema)
 {
-    using Clock = std::chrono::steady_clock;
     std::vector<InputPath> inputs = inputPathsOf(schema);
     if (inputs.empty()) return {};
-    return [inputs = std::move(inputs), next = Clock::time_point()](ProgressMarks& marks) mutable {
-        const Clock::time_point start = Clock::now();
-        if (start < next) return;
-        std::size_t files = 0;
+    // Listing a large folder must not slow the commits down. Its marks then lag a little.
+    constexpr std::size_t kFilesPerCommit = 1024;
+    return [inputs = std::move(inputs), listed = std::size_t{0}](ProgressMarks& marks) mutable {
+        listed -= std::min(listed, kFilesPerCommit);
+        if (listed > 0) return;
         for (const InputPath& input : inputs)
-            files += noteNewestFile(input, marks);
-        // Listing a large folder must not slow the commits down. Its marks then lag a little.
-        constexpr std::size_t kFewFiles = 256;
-        if (files > kFewFiles) next = start + 20 * (Clock::now() - start);
+            listed += noteNewestFile(input, marks);
     };
 }
 

@@ -59,7 +59,6 @@ auto meaningOfSource(const StreamSchema& own, Dialect dialect)
     dialect.timeYear.clear();
     dialect.futureMaxMs.reset();
     dialect.unionByName = dialect.delimiterGiven = false;
-    dialect.allowsCopies = dialect.decimalGiven = false;
     std::ranges::sort(dialect.nulls);
     std::vector<std::pair<std::string, std::string>> lets;
     lets.reserve(own.lets.size());

@@ -10,6 +10,7 @@
 #include "engine/job/edit/sink_edit.h"
 #include "engine/server/backup/cluster_restore.h"
 #include "engine/server/generation/generation_switch.h"
+#include "engine/server/host/number_forms.h"
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/checkpoint_upload.h"
@@ -18,7 +19,6 @@
 #include "engine/server/partition/partition_copies.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/predecessor.h"
-#include "engine/server/sql/column_inference.h"
 
 #include <thread>
 

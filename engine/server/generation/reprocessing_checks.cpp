@@ -15,10 +15,10 @@
 #include "engine/server/backup/source_proof.h"
 #include "engine/server/generation/generation_switch.h"
 #include "engine/server/generation/logged_position.h"
+#include "engine/server/host/number_forms.h"
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/machine/cluster_client.h"
 #include "engine/server/partition/partition_options.h"
-#include "engine/server/sql/column_inference.h"
 
 #include <filesystem>
 

@@ -6,7 +6,7 @@
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
 #include "engine/job/directory/sink_check.h"
-#include "engine/server/sql/column_inference.h"
+#include "engine/server/host/number_forms.h"
 
 #include <algorithm>
 

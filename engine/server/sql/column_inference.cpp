@@ -6,13 +6,10 @@
 #include "engine/common/model/rows/output_layout.h"
 #include "engine/connectors/parquet/parquet_dataset.h"
 #include "engine/job/directory/format_detection.h"
-#include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/scalar/array_calls.h"
 #include "engine/query/pipeline/scalar/result_types.h"
 #include "engine/query/pipeline/scalar/value_text.h"
-#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/sql_words.h"
-#include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/query/pipeline/table/table_options.h"
 #include "engine/query/sql/compile.h"
 #include "engine/server/sql/database_tables.h"
@@ -155,9 +152,10 @@ Result<InspectedTable> inspectFiles(sql::Options options, const sql::Fields& dec
     std::vector<std::string> names(declared.size());
     std::ranges::transform(declared, names.begin(), &sql::Field::name);
     const bool debezium = options["envelope"] == "debezium" || options["format"] == "debezium-json";
-    const sql::TableSample sample = uri->format == RecordFormatKind::kCsv
-                                        ? sql::sampleCsv(pieces, dialect, names)
-                                        : sql::sampleJson(pieces, debezium);
+    sql::TableSample sample = uri->format == RecordFormatKind::kCsv
+                                  ? sql::sampleCsv(pieces, dialect, names)
+                                  : sql::sampleJson(pieces, debezium);
+    sample.layout.isDecimalGiven = options.contains("decimal");
     InspectedTable table;
     // A time format would replace the units of Debezium's times.
     if (!debezium) table.forms = sql::detectTableForms(sample, declared, dialect);
@@ -183,6 +181,12 @@ InspectedTable inspectTable(const sql::SourceTable& table)
     // A query that reads no column still has to know whether there are empty rows.
     if (columns.empty()) columns.push_back({"", {sql::TypeKind::kText}});
     Result<InspectedTable> found = inspectFiles(table.options, columns);
+    return found.ok() ? std::move(found).value() : InspectedTable{};
+}
+
+InspectedTable inspectLookup(const sql::LookupStep& lookup)
+{
+    Result<InspectedTable> found = inspectFiles(lookup.options, lookup.columns);
     return found.ok() ? std::move(found).value() : InspectedTable{};
 }
 
@@ -250,30 +254,10 @@ std::vector<std::string> notesOnTable(const sql::SourceTable& table, const Inspe
 
 std::vector<std::string> notesOnLookup(const sql::LookupStep& lookup)
 {
-    const Result<InspectedTable> found = inspectFiles(lookup.options, lookup.columns);
-    if (!found.ok()) return {};
-    std::vector<std::string> notes = found->forms.doubts;
+    std::vector<std::string> notes = inspectLookup(lookup).forms.doubts;
     for (std::string& note : notes)
         note.insert(0, "table " + printable(lookup.table) + ": ");
     return notes;
-}
-
-Status checkNumberForms(const StreamSchema& schema)
-{
-    FS_TRY(const JobDescription job, describeJob(schema));
-    if (job.storedPlan.empty()) return checkSampledNumbers(schema);
-    FS_TRY(sql::Plan plan, sql::decodePlan(job.storedPlan));
-    const auto check = [](const std::string& name, const DetectedForms& forms) -> Status {
-        if (!forms.refusal) return {};
-        return Error{Errc::kInvalid, forms.doubts[*forms.refusal]}.during("table "
-                                                                          + printable(name));
-    };
-    for (const sql::SourceTable& table : plan.sources)
-        FS_TRY_STATUS(check(table.name, inspectTable(table).forms));
-    for (const sql::LookupStep* const lookup : sql::lookupsOf(plan))
-        if (const auto found = inspectFiles(lookup->options, lookup->columns); found.ok())
-            FS_TRY_STATUS(check(lookup->table, found->forms));
-    return {};
 }
 
 }  // namespace foreshard

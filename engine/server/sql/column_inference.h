@@ -16,6 +16,7 @@ struct InspectedTable {
 Result<InspectedTable> inferTable(sql::Options options);
 // Finds nothing if the table is no such file, or cannot be read.
 InspectedTable inspectTable(const sql::SourceTable& table);
+InspectedTable inspectLookup(const sql::LookupStep& lookup);
 
 // Gives the columns their InferredColumns::plainTypes.
 void usePlainTypes(InspectedTable& table);
@@ -28,8 +29,5 @@ std::string writtenColumn(const sql::Field& column);
 std::vector<std::string> notesOnTable(const sql::SourceTable& table, const InspectedTable& found);
 // The numbers and dates of a lookup file that could be read in two ways.
 std::vector<std::string> notesOnLookup(const sql::LookupStep& lookup);
-// For a new job of any kind. kInvalid if a sample of its files has numbers such as 15.000, which
-// would be misread without any sign of it. The error names the options.
-Status checkNumberForms(const StreamSchema& schema);
 
 }  // namespace foreshard

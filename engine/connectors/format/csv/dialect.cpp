@@ -94,7 +94,7 @@ Status readOption(const std::string& name, const std::string& value, Dialect& di
                                                        {"time-zone", &dialect.timeZone},
                                                        {"time-year", &dialect.timeYear}};
     dialect.delimiterGiven = dialect.delimiterGiven || name == "delimiter";
-    dialect.decimalGiven = dialect.decimalGiven || name == "decimal";
+    if (name == "allow-copies") return {};  // see allowsCopies()
     if (name == "delimiter") return readCharacter(name, value, dialect.delimiter);
     if (name == "max-future") return readFutureMax(value, dialect);
     if (name == "empty-rows") {
@@ -111,8 +111,6 @@ Status readOption(const std::string& name, const std::string& value, Dialect& di
         dialect.header = value == "false";
     else if (name == "union-by-name")
         dialect.unionByName = value != "false";
-    else if (name == "allow-copies")
-        dialect.allowsCopies = value != "false";
     else if (name == "columns")
         dialect.columns = columnsIn(value);
     else if (name == "null")
@@ -164,6 +162,16 @@ Result<Dialect> dialectOf(const StreamSchema& schema, std::size_t source)
         return invalid("comment", dialect.comment,
                        "it contains a line break: specify only the prefix of such lines");
     return dialect;
+}
+
+bool allowsCopies(const StreamSchema& schema, std::size_t source)
+{
+    const Result<StreamSchema> own = schemaOfSource(schema, source);
+    bool allows = false;
+    for (const std::string& word : own.ok() ? own->dialect : schema.dialect)
+        if (const auto [name, value] = splitName(word); name == "allow-copies")
+            allows = value != "false";
+    return allows;
 }
 
 Status checkDialect(const Dialect& dialect, RecordFormatKind format)

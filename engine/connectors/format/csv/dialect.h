@@ -23,7 +23,6 @@ struct Dialect {
     bool padded = false;         // blanks around an unquoted field are not part of it
     std::optional<bool> skipsEmptyRows;  // of bare delimiters; by default only in jobs of flags
     bool unionByName = false;    // a column that the header lacks is NULL
-    bool allowsCopies = false;   // the files of a set may repeat each other
     // Of lines: an expression that the first line of every record matches.
     std::string recordStart;
     std::string comment;   // lines that begin so are no rows
@@ -31,7 +30,6 @@ struct Dialect {
 
     std::vector<std::string> nulls;  // texts that stand for no value
     char decimal = '.';
-    bool decimalGiven = false;
     std::string thousands;
     std::vector<std::string> timeFormats;  // the first one that fits counts
     std::string timeZone;                  // of times that name none; empty: UTC
@@ -63,6 +61,8 @@ std::span<const DialectOption> dialectOptions();
 
 // `source`: which of several. kInvalid names the option.
 Result<Dialect> dialectOf(const StreamSchema& schema, std::size_t source = 0);
+// Whether the files of a set may repeat each other.
+bool allowsCopies(const StreamSchema& schema, std::size_t source);
 // kInvalid: an option would have no effect on this format.
 Status checkDialect(const Dialect& dialect, RecordFormatKind format);
 

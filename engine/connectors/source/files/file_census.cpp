@@ -385,7 +385,7 @@ bool FileCensus::repeatsReadFile(const FileMark& fresh)
         outcome_.edited = {edited, file.size};
         return true;
     }
-    if (shelf_.dialect().allowsCopies) return false;
+    if (rules_.allowsCopies) return false;
     if (!copies_) copies_.emplace(shelf_, ledger_, rules_.follow);
     const Result<std::optional<std::string>> original = copies_->originalOf(fresh);
     if (original.ok() && !*original) return false;

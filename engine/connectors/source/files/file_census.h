@@ -27,6 +27,7 @@ public:
         bool finishAtEnd = false;
         bool first = false;  // of a stream: what was rotated before is history
         std::shared_ptr<FileShare> share = {};  // null: all files are read
+        bool allowsCopies = false;
     };
     struct LeftOut {
         FileFacts file;

@@ -460,6 +460,7 @@ Result<std::unique_ptr<Source>> openFileSet(const SourceRequest& request, Disk& 
                             request.finishAtEnd};
     if (doors.partition.count > 1 && isDivisible(request.schema.source, doors.files.get()))
         rules.share = std::make_shared<FileShare>(doors.partition);
+    rules.allowsCopies = allowsCopies(request.schema, source);
     rules.first = at.cursor.empty() && (at.byte > 0 || !ledger.loadBeginning());
     FS_TRY(const TimeCheck check, TimeCheck::of(request.schema, source));
     return {std::make_unique<FileSetSource>(request, std::move(rules), std::move(shelf),

@@ -287,7 +287,6 @@ DetectedForms detectTableForms(const TableSample& sample, const Fields& declared
             numbers.insert(numbers.end(), some.begin(), some.end());
     }
     DetectedForms found = sample.layout;
-    found.isDecimalGiven = dialect.decimalGiven;
     if (dialect.timeFormats.empty()) {
         detectDates(dates, found);
         detectDates(namedDates, found);
