@@ -293,7 +293,7 @@ class Dashboards(ServingTest):
             "SELECT make_interval(1, years => 1)": "given twice",
             "SELECT make_interval(days => 1.5)": "with integers",
             "SELECT to_char(t - t, 'Day') FROM v": "an interval lacks a field",
-            "SELECT to_char(INTERVAL '1 day 30 hours', 'HH24')": "apply justify_hours",
+            "SELECT to_char(INTERVAL '1 day' + INTERVAL '30h', 'HH24')": "apply justify_hours",
             "SELECT date_trunc('week', t - t) FROM v": "other than week",
             "SELECT to_date('2024 12', 'YYYY WW')": "cannot be read"})
 

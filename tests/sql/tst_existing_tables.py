@@ -6,8 +6,8 @@ import sqlite3
 from postgres import Postgres
 from sinks import SinkTest, main
 
-SUMS = "SELECT k, sum(v) AS n FROM t GROUP BY k"
-LARGE_SUMS = "SELECT k, sum(v) AS n FROM t WHERE v > 1 GROUP BY k"
+SUMS = "SELECT k, sum(v)::bigint AS n FROM t GROUP BY k"
+LARGE_SUMS = "SELECT k, sum(v)::bigint AS n FROM t WHERE v > 1 GROUP BY k"
 COUNTS = "SELECT v AS g, count(*) AS n FROM t GROUP BY v"
 KEYLESS = "SELECT sum(v) AS n FROM t GROUP BY k"
 COPY = "SELECT k, v AS n FROM t"

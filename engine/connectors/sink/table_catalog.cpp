@@ -105,7 +105,7 @@ SELECT string_agg(concat_ws(chr(31), attname, type, typcategory,
     atthasdef OR attacl IS NOT NULL OR col_description(attrelid, attnum) IS NOT NULL
       OR attnotnull AND NOT EXISTS (SELECT FROM pg_index
            WHERE indrelid = attrelid AND indisprimary AND attnum = ANY (indkey)),
-    coalesce(users, ''), viewed,
+    coalesce(users, ''), coalesce(viewed, false),
     CASE WHEN attidentity <> '' THEN 'nextval()' ELSE (SELECT pg_get_expr(adbin, adrelid)
       FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum) END), chr(30) ORDER BY attnum)
 FROM base JOIN pg_type t ON t.oid = type AND typtype <> 'd'

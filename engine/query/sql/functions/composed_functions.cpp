@@ -194,7 +194,9 @@ std::optional<Formula> containerCall(const Catalog& catalog, const std::string& 
         const Result<Scalars> arrays = asArraysOfOneType(catalog, name, arguments);
         return arrays.ok() ? makeCall("$array_replace", *arrays) : arrays.error();
     }
-    if (catalog.isPostgres() && isListedIn(" json_build_object jsonb_build_object ", name))
+    if (catalog.isPostgres()
+        && (name == kBuildCompactObject
+            || isListedIn(" json_build_object jsonb_build_object ", name)))
         return objectWithTextNames(catalog, name, arguments);
     if (name == "jsonb_set_lax") return laxJsonbSet(arguments);
     if (count != 2) return std::nullopt;
