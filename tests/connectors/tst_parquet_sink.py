@@ -14,7 +14,7 @@ from decimal import Decimal
 from handbook import run_page
 from parquet_peers import (Lake, assert_folder, duck, needs_parquet, order_rows, orders, polars, pq,
                            read_folder, write_file)
-from program import ROOT, THOROUGH, ProgramTest
+from program import FLINK, ROOT, THOROUGH, ProgramTest
 from s3_servers import SeaweedFs
 
 KILLS = int(os.environ.get("FORESHARD_KILLS", 50 if THOROUGH else 5))
@@ -162,10 +162,10 @@ class ParquetSink(ProgramTest):
                    "items": [[item, None], [], None], "grid": [[[1], [], None], None, [[2, None]]]}
         write_file(self.folder / "in/a.parquet", columns)
         query = "CREATE TABLE t WITH (path = 'in/a.parquet'); SELECT * FROM t"
-        self.finish("--sink", "parquet:out", "--query", "SET dialect = 'postgresql';" + query)
+        self.finish("--sink", "parquet:out", "--query", query)
         assert_folder(self, self.out, list(zip(*columns.values())), ", ".join(columns))
         shutil.rmtree(self.folder / "data")
-        self.finish("--sink", "parquet:json", "--query", query)
+        self.finish("--sink", "parquet:json", "--query", FLINK + query)
         self.assertEqual(read_folder(self.folder / "json", "n, grid")[0], (1, "[[1],[],null]"))
 
     def test_an_invalid_member_is_null_with_a_warning(self):
@@ -186,7 +186,7 @@ class ParquetSink(ProgramTest):
                  ("TIMESTAMP_NTZ", moment, moment), ("TIME", moment.time(), moment.time()),
                  ("BYTEA", "\\x00ff", b"\0\xff"), ("JSON", "[1]", "[1]"), ("TEXT", '""', ""),
                  ("TEXT", "caf\xe9", "caf\ufffd"),
-                 ("TIMESTAMP", moment, moment.replace(tzinfo=datetime.timezone.utc))]
+                 ("TIMESTAMPTZ", moment, moment.replace(tzinfo=datetime.timezone.utc))]
         self.append("a.csv", "n" + "".join(f",c{i}" for i in range(len(cases))),
                     "1" + "".join(f",{case[1]}" for case in cases), "2" + "," * len(cases))
         columns = "".join(f", c{i} {case[0]}" for i, case in enumerate(cases))

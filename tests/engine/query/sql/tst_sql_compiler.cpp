@@ -206,7 +206,8 @@ private Q_SLOTS:
             "SELECT id FROM t";
         const auto plan = compileSql(sql, options);
         QVERIFY(plan.ok());
-        QCOMPARE(plan->outputs[0].columns[0].name, "Id");
+        QCOMPARE(plan->outputs[0].columns[0].name, "id");
+        QCOMPARE(plan->sources[0].columns[0].name, "Id");
 
         options.checkTable = [](const Options&, TableUse use) {
             return use == TableUse::kSink ? Error{Errc::kInvalid, "no such sink"} : Status{};
