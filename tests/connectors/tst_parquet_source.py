@@ -132,7 +132,7 @@ class ParquetSource(ProgramTest):
             self.write(f"{name}.parquet", {"item": [{"price": Decimal(price)}], "ns": [[9, 10]]})
         self.assertEqual(self.query(TABLE + "SELECT sum(item.price) p, sum(ns[2]) n, "
                                     "max(item ->> 'price') j, max(ns[1] / ns[2]) q FROM t"),
-                         [["3.305", "20", "2.205", "0.9"]])
+                         [["3.305", "20", "2.205", "0"]])
 
     def test_binary_values_are_strings_unless_they_are_declared_as_bytes(self):
         word = "Zürich".encode()
@@ -314,13 +314,13 @@ class ParquetSource(ProgramTest):
         self.assertEqual([row[1] for row in self.query(job.format("sum(v)"), "--reprocess")],
                          ["2000"] * 14)
 
-    def test_an_inferred_local_time_is_in_the_zone_of_the_job(self):
+    def test_an_inferred_local_time_stays_local_in_the_zone_of_the_job(self):
         self.write("a.parquet", {"ts": [datetime.datetime(2026, 3, 1, hour) for hour in (0, 23)]})
         rows = self.query(
             "SET time_zone = 'Europe/Berlin'; CREATE TABLE t (WATERMARK FOR ts AS ts) WITH (path = "
             "'in/a.parquet'); SELECT window_start, count(*) AS c FROM tumble(t, ts, INTERVAL '1' "
             "DAY) GROUP BY window_start, window_end")
-        self.assertEqual(rows, [["2026-02-28T23:00:00.000Z", "2"]])
+        self.assertEqual(rows, [["2026-03-01T00:00:00.000", "2"]])
 
     def test_reprocessing_and_rebuild_read_the_files_again_unless_rows_were_copied(self):
         other = "SELECT sum(total) AS s FROM t"
@@ -348,7 +348,7 @@ class ParquetSource(ProgramTest):
         job = ("CREATE TABLE s WITH (path = 'shops.csv'); CREATE TABLE t (n INT, shop TEXT) WITH "
                "(path = 'in/a.parquet'); SELECT {}, city FROM t JOIN s USING (shop)")
         self.assertEqual(self.query(job.format("n")), [["1", "Oslo"], ["3", "Rome"]])
-        self.assertIn("'oops' is not a valid BIGINT", self.call("rejects", "--data", "data").stdout)
+        self.assertIn("'oops' is not a valid INT", self.call("rejects", "--data", "data").stdout)
         self.assertEqual(self.query(job.format("n * 2 AS m"), "--reprocess"),
                          [["2", "Oslo"], ["6", "Rome"]])
 

@@ -118,7 +118,7 @@ private Q_SLOTS:
 
     void newerVersion_isUnsupported()
     {
-        QCOMPARE(decodePlan("foreshard-plan 12 x").error().code, Errc::kUnsupported);
+        QCOMPARE(decodePlan("foreshard-plan 13 x").error().code, Errc::kUnsupported);
     }
 
     void truncatedPlan_isCorrupt()
