@@ -10,7 +10,7 @@ from decimal import Decimal
 from uuid import UUID
 
 from parquet_peers import Lake, duck, needs_parquet, order_rows, orders, pa, write_file
-from program import PROGRAM, SANITIZED, ProgramTest
+from program import PROGRAM, SANITIZED, SKIP_ERRORS, ProgramTest
 
 TABLE = "CREATE TABLE t WITH (path = 'in', format = 'parquet');"
 COUNT = "SELECT count(*) AS c, sum(n) AS s FROM t"
@@ -345,8 +345,9 @@ class ParquetSource(ProgramTest):
     def test_a_join_with_csv_names_a_rejected_row(self):
         self.write("a.parquet", {"n": ["1", "oops", "3"], "shop": ["a", "a", "b"]})
         self.append("shops.csv", "shop,city", "a,Oslo", "b,Rome")
-        job = ("CREATE TABLE s WITH (path = 'shops.csv'); CREATE TABLE t (n INT, shop TEXT) WITH "
-               "(path = 'in/a.parquet'); SELECT {}, city FROM t JOIN s USING (shop)")
+        job = (SKIP_ERRORS + "CREATE TABLE s WITH (path = 'shops.csv');"
+               "CREATE TABLE t (n INT, shop TEXT) WITH (path = 'in/a.parquet');"
+               "SELECT {}, city FROM t JOIN s USING (shop)")
         self.assertEqual(self.query(job.format("n")), [["1", "Oslo"], ["3", "Rome"]])
         self.assertIn("'oops' is not a valid INT", self.call("rejects", "--data", "data").stdout)
         self.assertEqual(self.query(job.format("n * 2 AS m"), "--reprocess"),

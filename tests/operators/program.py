@@ -18,6 +18,7 @@ THOROUGH = os.environ.get("FORESHARD_THOROUGH") == "1"
 SANITIZED = "FORESHARD_SANITIZED" in os.environ
 SLOWDOWN = 4 if SANITIZED else 1
 FLINK = "SET dialect = 'flink';"
+SKIP_ERRORS = "SET on_error = 'skip';"
 # No test may ask the metadata service of a cloud instance, also if it is run without ctest.
 os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
 

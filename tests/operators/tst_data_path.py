@@ -7,7 +7,7 @@ import random
 import subprocess
 import unittest
 
-from program import PROGRAM, ProgramTest, rows_of
+from program import PROGRAM, SKIP_ERRORS, ProgramTest, rows_of
 
 ROWS = 150_000  # several blocks
 
@@ -76,7 +76,7 @@ class DataPath(ProgramTest):
             self.assertEqual(report["slow_path_rows"], sum(map(slow, self.rows)))
 
     def test_a_sql_table_is_read_by_the_vector_scan(self):
-        done = self.finish("--query", """
+        done = self.finish("--query", SKIP_ERRORS + """
             CREATE TABLE t (k TEXT, amount DECIMAL(9, 2)) WITH (path = 'in.csv');
             SELECT k, sum(amount) AS spent FROM t GROUP BY k""")
         sums = collections.defaultdict(decimal.Decimal)

@@ -300,14 +300,15 @@ class Catalog(CatalogTest):
         self.assertIn("has a new job", notices[-1])
         self.assertEqual(self.rows("TABLE total"), [(9,)])
 
-    def test_a_limit_on_rejected_rows_is_not_ignored_in_silence(self):
+    def test_a_limit_on_rejected_rows_changes_without_a_new_job(self):
         notices = []
         self.db.add_notice_handler(lambda notice: notices.append(notice.message_primary))
         self.rows("CREATE TABLE t (n int)")
-        for limit in 5, 6:  # a new job, and then new options
-            self.rows(f"CREATE OR REPLACE MATERIALIZED VIEW v WITH (max_rejects = {limit}) "
-                      "AS SELECT sum(n) FROM t")
-        self.assertEqual(sum("max_rejects does not apply" in text for text in notices), 2)
+        create = "CREATE OR REPLACE MATERIALIZED VIEW v WITH ({}) AS SELECT sum(n) FROM t"
+        self.rows(create.format("shards = 4"))
+        for limit, outcome in (5, "has a new job"), (6, "keeps its job"):
+            self.rows(create.format(f"shards = 4, max_rejects = {limit}"))
+            self.assertIn(outcome, notices[-1])
 
     def test_a_session_reads_its_writes_through_two_shuffles(self):
         self.rows("CREATE TABLE t (n int); CREATE MATERIALIZED VIEW v WITH (partitions = 3) AS "

@@ -6,7 +6,7 @@ import unittest
 
 from brokers import Kafka, NatsServer
 from change_stream import COLUMNS, PLACEHOLDER, ChangeStream, key_text
-from program import THOROUGH, ProgramTest
+from program import SKIP_ERRORS, THOROUGH, ProgramTest
 
 FILE = "format = 'debezium-json', path = 't.jsonl'"
 KEYED = "id BIGINT PRIMARY KEY, v TEXT"
@@ -429,12 +429,16 @@ class Values(ChangelogTest):
         self.assertEqual(self.values("INTERVAL", 90_000_000, "P0Y0M1DT2H3M4.5S", "P1M", "PT-1M"),
                          ["00:01:30", "1 day 02:03:04.500", "1 mon", "-00:01:00"])
         self.assertEqual(self.values("BIGINT", {"scale": 1, "value": "ZA=="}), ["10"])
-        self.assertEqual(self.values("DOUBLE", "NaN", "-Infinity", 1.5), ["", "", "1.5"])
+        self.declare("id BIGINT PRIMARY KEY, v DOUBLE", query="SELECT v FROM t")
+        self.sql = SKIP_ERRORS + self.sql
+        changes = (event("c", key, v) for key, v in enumerate(("NaN", "-Infinity", 1.5)))
+        self.assertEqual(sorted(self.apply(*changes)), ["", "", "1.5"])
         self.assertIn("NaN or infinity", self.log)
 
     def test_special_numbers_of_an_upsert_table_become_null(self):
         self.declare("id BIGINT PRIMARY KEY, v DOUBLE, w TEXT",
                      "path = 't.jsonl', envelope = 'upsert'")
+        self.sql = SKIP_ERRORS + self.sql
         self.assertEqual(self.apply({"id": 1, "v": 1}, wrapped({"id": 1, "v": "NaN", "w": "NaN"}),
                                     {"id": 2, "v": float("-inf")}), ["1||NaN", "2||"])
 

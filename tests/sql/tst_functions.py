@@ -6,7 +6,7 @@ import re
 import unittest
 
 from postgres import Postgres
-from program import FLINK, ProgramTest
+from program import FLINK, SKIP_ERRORS, ProgramTest
 
 TEXTS = ["", " ", "a", "Ab", "a,b,,c", "  Hello World ", "Grüße, ÄÖÜ €😀", "a%b_c", "12", "aaa",
          "https://x.org/a/b/c?q=1&channel_id=77", "@AZ[`az{ line\nfeed", "-3.255", "2024-02-29"]
@@ -113,7 +113,7 @@ class Functions(ProgramTest):
         self.append("x.jsonl", *(json.dumps({"id": i, **row}) for i, row in enumerate(rows)))
         columns = ",\n".join(f"CAST({text} AS TEXT) AS c{i}" for i, text in enumerate(expressions))
         self.done = self.finish(
-            "--query", f"{FLINK}{TABLE} SELECT id,\n{columns} FROM x WHERE {where}")
+            "--query", f"{FLINK}{SKIP_ERRORS}{TABLE} SELECT id,\n{columns} FROM x WHERE {where}")
         text = self.call("results", "--data", "data", "--format", "jsonl").stdout
         return [list(json.loads(line).values())[1:] for line in text.encode("latin-1").splitlines()]
 

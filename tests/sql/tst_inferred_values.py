@@ -36,6 +36,7 @@ class InferredValues(ProgramTest):
         self.append("a.csv", f"{exact},1", "9007199254740993,2", "0.10000000000000000555,3")
         done = self.finish("--query", TABLE + "SELECT * FROM t", code=None)
         self.assertIn("is not a valid DOUBLE, which was inferred", done.stderr)
+        self.call("set-aside", "--data", "data")
         self.assertEqual(sorted(self.results()[1:]),
                          [["0.1", "3"], ["0.30000000000000004", exact], ["1500", "0.25"]])
 

@@ -11,7 +11,7 @@ import unittest
 from unittest import mock
 
 from postgres import Postgres
-from program import ProgramTest, rows_of
+from program import SKIP_ERRORS, ProgramTest, rows_of
 
 START = 1_772_359_200_000
 ROTATED = "plain=true&rotate=1kB"
@@ -63,7 +63,7 @@ class LargeBlocks(ProgramTest):
         # The filters of the first two guard the division. The third one's rows cause value errors.
         queries += [f"SELECT 100 / v, count(*) FROM t WHERE v > {v} GROUP BY 1" for v in (0, 5)]
         queries += [f"SELECT 200 / v, count(*) FROM t WHERE v >= {v} GROUP BY 1" for v in (0, 5)]
-        job = "--query", TABLE.format("") + "".join(
+        job = "--query", SKIP_ERRORS + TABLE.format("") + "".join(
             f"CREATE MATERIALIZED VIEW v{i} AS {query};" for i, query in enumerate(queries))
         self.crash_at("frame.apply.after:3", *job)
         stages = json.loads(self.finish(*job).stdout)["stages"]

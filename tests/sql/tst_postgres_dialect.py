@@ -4,7 +4,7 @@ import shutil
 import unittest
 
 from postgres import Postgres
-from program import FLINK, ProgramTest
+from program import FLINK, SKIP_ERRORS, ProgramTest
 
 SETTING = "SET dialect = 'postgresql';"
 MADRID = "SET TIME ZONE 'Europe/Madrid';"
@@ -122,15 +122,16 @@ class Jobs(DialectTest):
         lines = ["32767,9.9,ab ,,Z", "32768,,,,", ",10,,,", ",,abc,,", ",,,x,", ",,,,-05"]
         self.append("u.csv", "n,p,v,u,at\n" + "\n".join(
             ",2026-01-01 10:00".join(line.rsplit(",", 1)) for line in lines))
-        done = self.run_job(SETTING + """CREATE TABLE u (n SMALLINT, p DECIMAL(2, 1), v VARCHAR(2),
-            u UUID, at TIMESTAMP, WATERMARK FOR at AS at) WITH (path = 'u.csv');
+        done = self.run_job(SKIP_ERRORS + """CREATE TABLE u (n SMALLINT, p DECIMAL(2, 1),
+            v VARCHAR(2), u UUID,
+            at TIMESTAMP, WATERMARK FOR at AS at) WITH (path = 'u.csv');
             SELECT n, p, v, u FROM tumble(u, at, INTERVAL '1' HOUR)
             GROUP BY n, p, v, u, window_start, window_end""", code=None)
         self.assertEqual(self.rows(), [{"n": 32767, "p": 9.9, "v": "ab", "u": None}])
         self.assertIn("'32768' is not a valid SMALLINT", done.stderr)
 
     def test_values_that_postgres_refuses_or_that_are_ambiguous_are_counted(self):
-        done = self.run_job(SETTING + MADRID + TABLE + """SELECT id + 2147483647, big::int,
+        done = self.run_job(SKIP_ERRORS + MADRID + TABLE + """SELECT id + 2147483647, big::int,
             price::decimal(2, 2), word::uuid, (doc -> 0) - 1, at + (id || ' day')::interval
             FROM t WHERE id = 1""")
         self.assertEqual(list(self.rows()[0].values()), [None] * 6)

@@ -36,8 +36,9 @@ class Queries(ProgramTest):
     def test_a_subquery_with_several_rows_is_a_reported_error(self):
         self.append("t.csv", "k,v", "a,1", "b,2", "b,3")
         done = self.finish("--query", """CREATE TABLE t (k TEXT, v BIGINT) WITH (path = 't.csv');
-            SELECT k, (SELECT v FROM t WHERE k = o.k) FROM t o""")
+            SELECT k, (SELECT v FROM t WHERE k = o.k) FROM t o""", code=1)
         self.assertIn("a subquery used as a value has several rows", done.stderr)
+        self.call("set-aside", "--data", "data")
         self.assertEqual(self.results(), [["k", "v"], ["a", "1"], ["b", ""], ["b", ""]])
 
     def test_subqueries_beside_windows_and_keys(self):

@@ -87,7 +87,8 @@ class SavedFiles(ProgramTest):
         query = INFERRED + "SELECT code FROM t"
         self.run_on("code\n7\n", query)
         self.append("t.csv", "007", "8")
-        self.assertIn("007", self.finish("--query", query, code=None).stderr)
+        self.assertIn("007", self.finish("--query", query, code=1).stderr)
+        self.call("set-aside", "--data", "data")
         self.assertEqual(self.results()[1:], [["7"], ["8"]])
 
 

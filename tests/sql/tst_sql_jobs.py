@@ -75,7 +75,7 @@ class SqlJobs(JobTest):
 
     def test_rejected_rows_are_corrected_by_reprocessing(self):
         self.append("t.csv", "b,0.5")
-        self.assertIn("correct the table", self.sql(TABLE + SUMS).stderr)
+        self.assertIn("correct the table", self.finish("--query", TABLE + SUMS, code=1).stderr)
         retried = self.call("retry", "--rejects", "--data", "data")
         self.assertIn("1 still rejected as column-type", retried.stderr)
         self.sql(TABLE.replace("BIGINT", "DECIMAL(9, 1)") + SUMS, "--reprocess")

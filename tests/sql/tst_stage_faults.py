@@ -10,7 +10,7 @@ import sys
 import unittest
 from unittest import mock
 
-from program import ROOT, ProgramTest, rows_of
+from program import ROOT, SKIP_ERRORS, ProgramTest, rows_of
 
 sys.path.append(str(ROOT / "tests/cluster"))
 from machines import ClusterTest, Feed  # noqa: E402
@@ -156,7 +156,8 @@ class StageFaults(ProgramTest):
     def test_value_errors_are_counted_once_across_restarts(self):
         for _ in range(2):
             self.add_rows(200)
-            report = self.finish("--query", TABLE.format("") + "SELECT sum(id / k) FROM t").stdout
+            job = SKIP_ERRORS + TABLE.format("") + "SELECT sum(id / k) FROM t"
+            report = self.finish("--query", job).stdout
         stage = json.loads(report)["stages"][0]
         self.assertEqual(stage["value_errors"], sum(row[1] == 0 for row in self.rows))
         self.assertIn("zero", stage["first_value_error"])

@@ -3,10 +3,10 @@ import json
 import unittest
 import urllib.request
 
-from program import ProgramTest, reserve_port
+from program import SKIP_ERRORS, ProgramTest, reserve_port
 
 START = 1_772_359_200_000
-JOB = ("--shards", "2", "--nodes", "2", "--query", """
+JOB = ("--shards", "2", "--nodes", "2", "--query", SKIP_ERRORS + """
 CREATE TABLE t (k BIGINT, v BIGINT, ts TIMESTAMP, WATERMARK FOR ts AS ts - INTERVAL '1' SECOND)
     WITH (uri = 'csv:t.csv');
 SELECT n, count(*) AS windows FROM (

@@ -189,7 +189,7 @@ class StreamingSql(ProgramTest):
 
     def test_a_rejected_row_is_explained_and_retried(self):
         self.append("t.csv", "k,v,ts", "a,1,2026-03-01 10:00:05", "a,$2,2026-03-01 10:00:06")
-        self.assertEqual(self.answer(EVENTS + "SELECT k, sum(v) FROM t GROUP BY k"), "a,1")
+        self.finish("--query", EVENTS + "SELECT k, sum(v) FROM t GROUP BY k", code=1)
         self.assertRegex(self.call("rejects", "--data", "data").stdout, r"v.*'\$2'.*BIGINT")
         self.call("retry", "--rejects", "--data", "data", "--let", "v=ltrim(v, '$')")
         self.assertEqual(joined(self.results()), "a,3")
@@ -203,7 +203,8 @@ class StreamingSql(ProgramTest):
             CREATE FUNCTION g(n BIGINT) RETURNS BIGINT LANGUAGE lua AS $$
                 if n == 2 then math.calls = 2 end
                 return math.calls $$;
-            SELECT v, f(v), coalesce(g(v), 1) FROM t""")
+            SELECT v, f(v), coalesce(g(v), 1) FROM t""", code=1)
+        self.call("set-aside", "--data", "data")
         self.assertEqual(joined(self.results()), "1,10,1 2,,1 3,30,1")
         self.assertIn("f()", done.stderr)
         done = self.call("explain", "--query", """CREATE FUNCTION f() RETURNS BIGINT LANGUAGE lua
