@@ -256,7 +256,7 @@ CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing,
             failures[i].push_back(sql::failureOf(std::exchange(unheld[i], {})));
     out.status = feed(std::move(tables), failures, &block.records, limitsMs, routing, out);
     // A table has no count of its own, and the first stage always reads one.
-    for (std::size_t i = 0; out.status.ok() && i < unheld.size(); ++i)
+    for (std::size_t i = 0; !out.valueErrors.empty() && i < unheld.size(); ++i)
         out.valueErrors.front().add(unheld[i]);
     return out;
 }
