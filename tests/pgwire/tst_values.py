@@ -8,7 +8,8 @@ import urllib.request
 
 import psycopg
 from catalog_cluster import CatalogTest
-from postgres import BIN, Postgres
+from postgres import BIN
+from postgres_source import Database, logical_server
 
 TIMES = ["2026-07-01 10:00:00", "2026/07/01 10:00", "2026-7-1 9:05:03.25", "2026-07-01T10:00:00Z",
          "2026-10-25 02:30:00", "2026-03-29 02:30:00", "2026-03-01 +01", "2026-03-01", "20260301",
@@ -85,7 +86,7 @@ def literal(text):
 class Values(CatalogTest):
     @classmethod
     def setUpClass(cls):
-        cls.postgres = Postgres(cls)
+        cls.postgres = logical_server(cls)
 
     def setUp(self):
         super().setUp()
@@ -255,6 +256,21 @@ class Values(CatalogTest):
         self.await_rows(rates, [(1,), (2,)])
         self.assertEqual([self.outcome(self.db, query) for query in queries], before)
         self.assertIn("rewrite = true", self.restore("saved/sinks.sql").stderr)
+
+    def test_a_restored_view_replaces_its_replication_slot(self):
+        shop = Database(self, self.postgres)
+        shop.sql("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)")
+        self.rows(shop.tables("t") + "CREATE MATERIALIZED VIEW v AS TABLE t")
+        self.await_rows("TABLE v", [(1,)])
+        old = shop.slot("slot_name")
+
+        self.replace_cluster()
+        shop.sql("INSERT INTO t VALUES (2)")
+        done = self.restore("saved/catalog.sql")
+
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.await_rows("TABLE v ORDER BY 1", [(1,), (2,)])
+        self.assertEqual(shop.slot(f"count(*), bool_or(slot_name = '{old}')"), "1|f")
 
     def test_a_batch_counts_once_if_it_is_repeated_after_a_restore(self):
         self.rows("CREATE TABLE plain (n int); CREATE TABLE keyed (n int PRIMARY KEY)")

@@ -303,7 +303,7 @@ class Deploy(ProgramTest):
         other.server.kill()
         self.await_partitions(lambda row: row["state"] == "failing")
 
-        self.ctl("job", "deploy", self.job(), "--reprocess")
+        self.ctl("job", "deploy", self.job(), "--reprocess", "--accept-partial")
 
         self.orders.send(5)
         self.assert_sink(sum)

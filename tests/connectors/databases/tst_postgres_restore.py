@@ -19,6 +19,20 @@ class PostgresRestore(PostgresSourceTest):
         self.assert_caught_up()
         self.assertEqual(self.db.slot("count(*)"), "1")
 
+    def test_a_restored_cluster_copies_its_tables_again(self):
+        self.assert_caught_up()
+        self.call("backup", "--data", "data", "--to", "saved")
+        for value in (5, 6):
+            self.sql(f"UPDATE t SET v = {value} WHERE id = 1")
+            self.assert_caught_up()
+        self.append("job.sql", self.job[-1])
+        self.addCleanup(self.call, "stop", "--data", "new", code=None)
+
+        self.call("restore", "--from", "saved", "--data", "new", "--sql", "job.sql",
+                  "--partitions", 1, "--machines", 1)
+
+        self.wait_for(lambda: "1,6" in self.call("results", "--data", "new", code=None).stdout)
+
     def test_a_declared_scale_never_rounds_a_value(self):
         self.sql("ALTER TABLE t ALTER v TYPE numeric(9, 2)")
         self.define("SELECT sum(v) FROM t", "t (id INT PRIMARY KEY, v DECIMAL(9, 2))")
