@@ -106,7 +106,7 @@ std::function<void(ProgressMarks&)> inputRecorderOf(const StreamSchema& schema)
     std::vector<InputPath> inputs = inputPathsOf(schema);
     if (inputs.empty()) return {};
     // Listing a large folder must not slow the commits down. Its marks then lag a little.
-    constexpr std::size_t kFilesPerCommit = 1024;
+    static constexpr std::size_t kFilesPerCommit = 1024;
     return [inputs = std::move(inputs), listed = std::size_t{0}](ProgressMarks& marks) mutable {
         listed -= std::min(listed, kFilesPerCommit);
         if (listed > 0) return;
