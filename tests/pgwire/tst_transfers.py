@@ -42,7 +42,7 @@ class Client(threading.Thread):
     def __init__(self, test, name):
         super().__init__(daemon=True)
         self.test, self.draw, self.done = test, random.Random(name), 0
-        self.ending, self.failure = threading.Event(), None
+        self.ending, self.failure, self.last_error = threading.Event(), None, None
         self.start()
 
     def run(self):
@@ -61,6 +61,7 @@ class Client(threading.Thread):
                 try:
                     self.step(connection)
                 except psycopg.Error as error:
+                    self.last_error = f"port {connection.pgconn.port}: {error}"
                     if connection.broken:
                         return
                     assert error.sqlstate in REFUSALS | {"08007"}, (error.sqlstate, error)
@@ -147,7 +148,12 @@ class Transfers(JobsTest):
                     raise client.failure
             return all(one.done >= done + 2 for one, done in zip(clients, before))
         before = [one.done for one in clients]
-        self.wait_for(has_progressed, 120)
+        try:
+            self.wait_for(has_progressed, 120)
+        except AssertionError as failure:
+            for one, done in zip(clients, before):
+                failure.add_note(f"{type(one).__name__}, {one.done - done} steps: {one.last_error}")
+            raise
 
     def audited(self):
         """The row of each commit of the sink."""
