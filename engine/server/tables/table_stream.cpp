@@ -106,7 +106,6 @@ public:
         NatsMessage message;
         FS_TRY_STATUS(
             check(jetstream::lastMessage(message, link_->jetStream(), spec_.name, subjectOf(key))));
-        link_->succeeded();
         if (!message) return LogMessage();
         return LogMessage{natsMsg_GetSequence(message.get()) - 1,
                           Bytes(jetstream::payloadOf(message))};
