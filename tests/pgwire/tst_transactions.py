@@ -158,6 +158,29 @@ class Transactions(CatalogTest):
             self.wait_for(lambda last=f"{3000 * n}\n": commits() and commits()[-1][1] == last)
         self.assertEqual({total for total, _ in commits()}, {"300000"})
 
+    def test_no_partition_commits_a_part_of_a_transaction(self):
+        self.rows(TABLES + "; INSERT INTO a SELECT i, 100 FROM generate_series(1, 6000) i;"
+                           "CREATE TABLE c (k int, v int); INSERT INTO c VALUES (0, 0), (1, 0)")
+        for name, table in ("keyed", "a"), ("plain", "c"):
+            self.rows(f"""CREATE SINK {name} WITH (path = '{self.folder}/{name}.csv',
+                partitions = 2, plain = 'true') AS
+                SELECT k % 2 AS r, sum(v), count(*) FROM {table} GROUP BY 1""")
+
+        def commits(name):
+            return [line.split(",")[2:] for path in self.folder.glob(f"{name}*.csv")
+                    for line in path.read_text().splitlines(True)
+                    if line.startswith("insert") and line.endswith("\n")]
+        for n in range(1, 4):
+            self.rows(f"""UPDATE a SET v = v + CASE WHEN k BETWEEN 1 AND 3000 THEN 1
+                    WHEN k > 3000 THEN -1 ELSE 0 END;
+                INSERT INTO a VALUES ({-2 * n}, 0);
+                INSERT INTO c SELECT i, CASE WHEN i <= 3000 THEN 1 ELSE -1 END
+                    FROM generate_series(1, 6000) i""")
+            self.wait_for(lambda n=n: ["300000", f"{3000 + n}\n"] in commits("keyed")
+                          and ["0", f"{3000 * n + 1}\n"] in commits("plain"))
+        self.assertEqual([{total for total, _ in commits(name)} for name in ("keyed", "plain")],
+                         [{"300000"}, {"0"}])
+
     @unittest.skipUnless(shutil.which("strace"), "needs strace")
     def test_the_private_broker_is_synced_before_a_commit_is_acknowledged(self):
         self.rows(TABLES + "; INSERT INTO b VALUES (0)")
@@ -176,7 +199,7 @@ class BrokerFaults(JobsTest):
 
     def start_broker(self, hosts):
         limits = self.folder / "limits.conf"
-        limits.write_text("max_payload: 300000\nno_auth_user: a\n"
+        limits.write_text("max_payload: 65536\nno_auth_user: a\n"
                           "accounts { A { jetstream { max_streams: 12 }, users: [{user: a}] } }\n")
         self.broker = NatsServer(self, "-c", limits)
         return f"jetstream:{self.broker.address}"
@@ -190,9 +213,10 @@ class BrokerFaults(JobsTest):
 
     def test_refusals_name_their_cause_and_store_nothing(self):
         self.rows("CREATE TABLE t (k int PRIMARY KEY, s text); CREATE TABLE log (n int)")
-        self.limit_streams(max_bytes=100_000, max_msg_size=20_000)
         insert = "INSERT INTO log VALUES (1); INSERT INTO t SELECT i, repeat('x', {}) " \
                  "FROM generate_series(1, {}) i"
+        self.assertIn("max_payload", self.assert_fails("54000", insert.format(70_000, 1)))
+        self.limit_streams(max_bytes=100_000, max_msg_size=20_000)
         self.assertIn("max_bytes", self.assert_fails("53100", insert.format(1000, 100)))
         self.assertIn("max_msg_size", self.assert_fails("54000", insert.format(25_000, 1)))
         self.rows(insert.format(1000, 80))

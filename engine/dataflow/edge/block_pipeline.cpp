@@ -3,7 +3,7 @@
 #include "engine/common/base/crash_point.h"
 #include "engine/dataflow/edge/block_recipe.h"
 #include "engine/dataflow/edge/stages/stage_cutter.h"
-#include "engine/dataflow/edge/stages/table_meter.h"
+#include "engine/query/pipeline/pushed_sources.h"
 
 #include <algorithm>
 #include <utility>
@@ -70,7 +70,7 @@ bool BlockPipeline::areSeedsDue(SourceReader::Read& read, const StageCutter& sta
     const bool isEmpty = !waits && std::ranges::all_of(batch.times, &InputTime::caughtUp);
     if (!emptySince_ || !isEmpty) emptySince_ = strand_.now();
     hasHadBlock_ = batch.end || strand_.now() - *emptySince_ >= kEmptyAfter
-                   || (isEmpty && readsOnlyPushedTables(stages.plan()));
+                   || (isEmpty && sql::readsOnlyPushedTables(stages.plan()));
     return hasHadBlock_;
 }
 

@@ -2,6 +2,7 @@
 
 #include "engine/query/pipeline/function_stage.h"
 #include "engine/query/pipeline/operators/stage_operator.h"
+#include "engine/query/pipeline/pushed_sources.h"
 
 #include <algorithm>
 #include <set>
@@ -54,9 +55,10 @@ bool isConsistentOutput(const sql::Plan& plan, const sql::Stage& stage)
     return stage.output && plan.outputs[*stage.output].isConsistent;
 }
 
-// Rows that are never retracted cannot be false.
+// Rows that are never retracted cannot be false, but they can be a part of a transaction.
 bool needsRoundsInShuffles(const sql::Plan& plan)
 {
+    const bool hasPushedTable = std::ranges::any_of(plan.sources, sql::isPushed);
     std::vector<bool> followsShuffle;
     for (const sql::Stage& stage : plan.stages) {
         const bool follows = std::ranges::any_of(stage.inputs, [&](const sql::StageInput& input) {
@@ -64,8 +66,8 @@ bool needsRoundsInShuffles(const sql::Plan& plan)
                    && (plan.stages[input.from].shuffle || followsShuffle[input.from]);
         });
         followsShuffle.push_back(follows);
-        if (follows && stage.retracts && isConsistentOutput(plan, stage)
-            && !readsOneShuffledSource(plan, stage))
+        if (follows && isConsistentOutput(plan, stage)
+            && (hasPushedTable || (stage.retracts && !readsOneShuffledSource(plan, stage))))
             return true;
     }
     return false;

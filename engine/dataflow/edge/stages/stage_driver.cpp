@@ -498,7 +498,7 @@ void StageDriver::closeTick(EdgeReport& report)
     if (shuffles_) shuffles_->describe(report.source, finished_);
     // A query waits for the row of an aggregate over empty tables.
     if (!tables_.hasSettledBlock() && context_.options.partition.owns(0) && cutter_.needsSeeds()
-        && readsOnlyPushedTables(cutter_.plan()))
+        && sql::readsOnlyPushedTables(cutter_.plan()))
         report.source.sight.shuffle.busy = true;
     for (EdgeShardReport& shard : report.shards)
         if (const auto found = buffered_.find(shard.tick.shard); found != buffered_.end())

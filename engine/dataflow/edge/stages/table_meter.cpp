@@ -4,8 +4,6 @@
 #include "engine/connectors/source/input_time.h"
 #include "engine/query/pipeline/stage_snapshots.h"
 
-#include <algorithm>
-
 namespace foreshard {
 
 void addCounts(const sql::Plan& plan, const CutBlock& block, StageProgress& progress)
@@ -25,14 +23,6 @@ void addCounts(const sql::Plan& plan, const CutBlock& block, StageProgress& prog
         progress.tables[i].filtered += block.tables[i].filtered;
         progress.tables[i].rejected += block.tables[i].rejected;
     }
-}
-
-bool readsOnlyPushedTables(const sql::Plan& plan)
-{
-    return !plan.sources.empty()
-           && std::ranges::all_of(plan.sources, [](const sql::SourceTable& table) {
-                  return table.options.contains("whole-writes");
-              });
 }
 
 TableMeter::TableMeter(const sql::Plan& plan, const StreamSchema& schema, const TimeRules& rules)

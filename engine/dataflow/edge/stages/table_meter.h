@@ -3,7 +3,7 @@
 #include "engine/common/model/status/source_snapshot.h"
 #include "engine/dataflow/edge/block_cutter.h"
 #include "engine/dataflow/edge/stages/stage_progress.h"
-#include "engine/query/pipeline/plan.h"
+#include "engine/query/pipeline/pushed_sources.h"
 
 #include <deque>
 
@@ -13,9 +13,6 @@ struct TimeRules;
 
 // Adds the block's value errors, and its counts if the plan stores such.
 void addCounts(const sql::Plan& plan, const CutBlock& block, StageProgress& progress);
-
-// Such a job knows at once whether its input is empty.
-bool readsOnlyPushedTables(const sql::Plan& plan);
 
 class TableMeter {
 public:
