@@ -402,12 +402,12 @@ class Upgrade(ClusterTest):
         began = time.monotonic()
         self.restart(first, PROGRAM)
         tell(f"the leader is upgraded, and the job runs again after {time.monotonic() - began:.1f} s")
-        self.wait_for(lambda: all(self.format_seen_by(one) == 5 for one in self.machines))
+        self.wait_for(lambda: all(self.format_seen_by(one) == 6 for one in self.machines))
         tell("the cluster writes format 6; its leader is killed")
         leader = self.leader()
         leader.end()
         self.goes_on()
-        self.assertEqual(self.format_seen_by(self.leader()), 5)
+        self.assertEqual(self.format_seen_by(self.leader()), 6)
         if old_format == 2:
             self.assert_old_program_is_refused(leader)
         self.restart(leader, PROGRAM)
@@ -423,7 +423,7 @@ class Upgrade(ClusterTest):
         self.assertEqual(edges[0].end(signal.SIGTERM), 0)
         edges[0].command[0] = PROGRAM
         edges[0].start()
-        self.wait_for(lambda: self.format_seen_by(edges[0]) == 5)
+        self.wait_for(lambda: self.format_seen_by(edges[0]) == 6)
         self.goes_on(without=[node])
         self.restart(node, PROGRAM)
         self.assert_exact_in_the_sink(feed)

@@ -5,10 +5,10 @@ from machines import ClusterTest
 
 
 class NewCluster(ClusterTest):
-    def test_it_writes_format_5_and_stamps_every_machine(self):
+    def test_it_writes_format_6_and_stamps_every_machine(self):
         status = self.found(self.hosts(2), ("edge,node", "node"))
         self.assertEqual(status["data_format"], 6)
-        self.assertEqual([one["data_format"] for one in status["machines"]], [5, 5])
+        self.assertEqual([one["data_format"] for one in status["machines"]], [6, 6])
         for machine in self.machines:
             self.assertEqual((machine.data / "FORMAT").read_text(), "foreshard data format 6\n")
             self.assertIn("the cluster writes data format 6\n",

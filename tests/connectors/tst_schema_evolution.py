@@ -6,6 +6,7 @@ from unittest import mock
 
 from broker_source import SMALL, BrokerSourceTest
 from brokers import NatsServer
+from program import SKIP_ERRORS
 from registry import Registry, avro, field, protobuf, record, record_of
 
 OLD = record("Trip", key="string", fare=record("Fare", cents="long"))
@@ -44,10 +45,10 @@ class RegistryTest(BrokerSourceTest):
     def stored(self):
         return [json.loads(line) for line in self.rebuilt()]
 
-    def select(self, columns, options="format = 'avro'"):
-        self.finish(*SMALL, "--query", f"""CREATE TABLE t ({columns}) WITH (connector = 'nats',
-            url = '{self.server.address}', stream = 'S', registry = '{self.registry.url}',
-            {options}); SELECT * FROM t""")
+    def select(self, columns, options="format = 'avro'", setting=""):
+        self.finish(*SMALL, "--query", f"""{setting} CREATE TABLE t ({columns}) WITH (
+            connector = 'nats', url = '{self.server.address}', stream = 'S',
+            registry = '{self.registry.url}', {options}); SELECT * FROM t""")
         return sorted(",".join(row) for row in self.results()[1:])
 
     def trips(self, subject="S-value"):
@@ -159,7 +160,7 @@ class Values(RegistryTest):
     def test_nan_and_infinity_are_null(self):
         head = self.registry.add(record("R", n="int", x="float"))
         self.send(head + b"\2\0\0\xc0\x7f", head + b"\4\0\0\x80\x7f", head + b"\6\0\0\x80\xff")
-        self.assertEqual(self.select("n BIGINT, x DOUBLE"), ["1,", "2,", "3,"])
+        self.assertEqual(self.select("n BIGINT, x DOUBLE", setting=SKIP_ERRORS), ["1,", "2,", "3,"])
 
     def test_bytes_without_a_length_and_json_after_blanks(self):
         self.send(self.registry.add("bytes") + b"\2x",

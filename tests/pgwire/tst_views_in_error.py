@@ -51,7 +51,8 @@ class ViewsInError(CatalogTest):
         self.assertRegex(self.notices[-1], "totals has skipped 1 row")
 
     def test_a_deployed_job_names_a_rejected_row_and_a_limit_stops_reading(self):
-        table = f"CREATE TABLE sales (shop text, total int) WITH (path = '{self.folder}/sales.csv');"
+        path = self.folder / "sales.csv"
+        table = f"CREATE TABLE sales (shop text, total int) WITH (path = '{path}');"
         self.append("sales.csv", "shop,total", "a,1", "b,x", "b,2")
         self.append("job.sql", table, "CREATE MATERIALIZED VIEW totals AS "
                                       "SELECT shop, sum(total) FROM sales GROUP BY shop")

@@ -119,7 +119,8 @@ FAILING_QUERIES = [
     "SELECT id, {any} FROM t WHERE {failing} > 1",
     "SELECT {any}, sum({failing}) FROM t GROUP BY 1",
     "SELECT {any}, 100 / (count(*) - 2) FROM t GROUP BY 1",
-    "SELECT n, count(*) FROM (SELECT 100 / (count(*) - 2) AS n FROM t GROUP BY narrow) s GROUP BY 1",
+    "SELECT n, count(*) FROM (SELECT 100 / (count(*) - 2) AS n FROM t GROUP BY narrow) s "
+    "GROUP BY 1",
     "SELECT a.id, 100 / (a.whole - b.n) FROM t a "
     "JOIN (SELECT flag, count(*) AS n FROM t GROUP BY 1) b ON a.flag = b.flag",
     "SELECT a.id, b.id FROM t a LEFT JOIN t b ON a.flag = b.flag AND 9 / (a.narrow + b.whole) > 0",

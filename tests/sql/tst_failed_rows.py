@@ -106,7 +106,8 @@ class FailedValues(FailedRowsTest):
         right = dict.fromkeys(shops, "1")
         self.wait_for(lambda: self.written() == right)
 
-        self.put((0, "s0", bad_amount), *((n, shops[n], "2") for n in range(1, 12)), (20, "s1", "3"))
+        self.put((0, "s0", bad_amount), *((n, shops[n], "2") for n in range(1, 12)),
+                 (20, "s1", "3"))
         self.await_failed_rows(1)
         self.assertRegex(self.outputs()["out"]["failure"], cause)
         self.wait_for(lambda: "output-in-error" in self.ctl("diagnosis", "--json").stdout)
@@ -148,7 +149,8 @@ class FailedValues(FailedRowsTest):
         job = ("--query", "SET dialect = 'flink';" + ACCOUNTS
                + "SELECT shop, sum(amount::bigint) AS total FROM accounts GROUP BY shop")
         self.put((1, "a", str(2 ** 62)), (2, "a", str(2 ** 62)))
-        self.assertIn("out of range for its type, in the group (a)", self.finish(*job, code=1).stderr)
+        self.assertIn("out of range for its type, in the group (a)",
+                      self.finish(*job, code=1).stderr)
         self.put((3, "a", "1"))
         self.finish(*job, code=1)
         self.put((2,))
@@ -156,7 +158,8 @@ class FailedValues(FailedRowsTest):
         self.assertEqual(self.results(), [["shop", "total"], ["a", str(2 ** 62 + 1)]])
 
     def test_try_cast_tolerates_only_its_own_value(self):
-        job = ("--query", ACCOUNTS + "SELECT id, try_cast(amount AS int), 6 / id AS part FROM accounts")
+        job = ("--query",
+               ACCOUNTS + "SELECT id, try_cast(amount AS int), 6 / id AS part FROM accounts")
         self.put((1, "a", "x"), (2, "a", "3"))
         self.finish(*job)
         done = self.call("results", "--data", "data")

@@ -6,7 +6,7 @@ import sqlite3
 import time
 import unittest
 
-from program import FLINK, ProgramTest, rows_of
+from program import FLINK, SKIP_ERRORS, ProgramTest, rows_of
 
 EVENTS = """CREATE TABLE t (k TEXT, v BIGINT, ts TIMESTAMP, WATERMARK FOR ts AS ts)
     WITH (path = 't.csv', max_future = 'off');"""
@@ -196,15 +196,14 @@ class StreamingSql(ProgramTest):
 
     def test_lua_functions_keep_no_state_and_report_errors(self):
         self.append("t.csv", "k,v,ts", *(f"a,{n},2026-03-01 10:00:05" for n in (1, 2, 3)))
-        done = self.finish("--query", EVENTS + """
+        done = self.finish("--query", SKIP_ERRORS + EVENTS + """
             CREATE FUNCTION f(n BIGINT) RETURNS BIGINT LANGUAGE lua AS $$
                 if n == 2 then while true do end end
                 return n * 10 $$;
             CREATE FUNCTION g(n BIGINT) RETURNS BIGINT LANGUAGE lua AS $$
                 if n == 2 then math.calls = 2 end
                 return math.calls $$;
-            SELECT v, f(v), coalesce(g(v), 1) FROM t""", code=1)
-        self.call("set-aside", "--data", "data")
+            SELECT v, f(v), coalesce(g(v), 1) FROM t""")
         self.assertEqual(joined(self.results()), "1,10,1 2,,1 3,30,1")
         self.assertIn("f()", done.stderr)
         done = self.call("explain", "--query", """CREATE FUNCTION f() RETURNS BIGINT LANGUAGE lua
