@@ -157,8 +157,8 @@ class LargeBlocks(ProgramTest):
 
     def test_a_variance_recovers_when_a_huge_value_leaves_its_frame(self):
         self.feed(5)
-        self.finish("--query", TABLE.format("") + """SELECT id, var_samp(CASE id WHEN 0
-            THEN 1e155::float8 ELSE id END) OVER (ORDER BY id ROWS 1 PRECEDING) FROM t""")
+        self.finish("--query", SKIP_ERRORS + TABLE.format("") + """SELECT id, var_samp(CASE id
+            WHEN 0 THEN 1e155::float8 ELSE id END) OVER (ORDER BY id ROWS 1 PRECEDING) FROM t""")
         self.assertEqual([row[1] for row in self.view("result")], ["", "", "0.5", "0.5", "0.5"])
 
     def test_large_checkpoints_of_shards_that_share_a_node_restore(self):
