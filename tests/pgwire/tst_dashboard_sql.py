@@ -13,6 +13,7 @@ from decimal import Decimal
 
 import psycopg
 from postgres import Postgres
+from program import SKIP_ERRORS
 from serving import ServingTest
 
 SETTINGS = "SET dialect = 'postgresql'; SET time_zone = 'Europe/Berlin';"
@@ -208,8 +209,9 @@ class Dashboards(ServingTest):
                              "SELECT rank(1, 2) WITHIN GROUP (ORDER BY k) FROM v": "one key for"})
 
     def compare_expressions(self, listed):
-        """Where PostgreSQL fails for a row, the view has NULL."""
-        self.serve_views([f"SELECT id, {one} AS x FROM v" for one in listed])
+        """Where PostgreSQL fails for a row, a tolerant view has NULL."""
+        self.serve_views([f"SELECT id, {one} AS x FROM v" for one in listed],
+                         SETTINGS + SKIP_ERRORS)
         self.oracle.execute("""CREATE OR REPLACE FUNCTION fails(e TEXT, i INT) RETURNS BOOLEAN
             LANGUAGE plpgsql AS $$ BEGIN EXECUTE format('SELECT %s FROM v WHERE id = %s', e, i);
             RETURN false; EXCEPTION WHEN data_exception OR feature_not_supported

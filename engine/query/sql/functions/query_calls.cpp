@@ -117,7 +117,8 @@ Status QueryCalls::bindArguments(const Syntax& node, BoundCall& call)
         if (ignoresFrame(call.function) || call.function == "lead")
             return refusedAt(node.at, "FILTER on " + call.function + "()", "use WHERE");
         FS_TRY(call.filter, inner.bindCondition(node["agg_filter"]));
-        if (catalog_.isOfClient()) FS_TRY_STATUS(guardByFilter(call));
+        if (catalog_.isOfClient() || catalog_.onError != OnError::kSkip)
+            FS_TRY_STATUS(guardByFilter(call));
     }
     const ColumnSet used = columnsOf(call.expressions());
     FS_TRY(rows_.node, joinSubqueries(rows_.node, subqueries, catalog_));
