@@ -27,9 +27,12 @@ Bytes settingLinesOf(const catalog::JobDefinition& definition, const RunWords& c
     if (cluster.predictor == "off") flags["predictor"] = "off";
     Bytes lines;
     for (const auto& [name, value] : flags) {
-        const auto kind = name == "follow" && (value == "true" || value == "false")
-                              ? ConfigValue::Kind::kBool
-                              : ConfigValue::Kind::kString;
+        auto kind = ConfigValue::Kind::kString;
+        if (name == "follow" && (value == "true" || value == "false"))
+            kind = ConfigValue::Kind::kBool;
+        if (name == "shards" && !value.empty()
+            && value.find_first_not_of("0123456789") == Bytes::npos)
+            kind = ConfigValue::Kind::kNumber;
         lines += formatConfigLine(name, {kind, {value}}) + '\n';
     }
     return lines;
