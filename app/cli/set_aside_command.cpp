@@ -13,6 +13,7 @@ namespace foreshard {
 namespace {
 
 constexpr auto kAskEvery = std::chrono::milliseconds(100);
+constexpr auto kStatusAgeMax = std::chrono::seconds(4);
 constexpr int kAsksPerRequest = 50;
 constexpr int kRequestsMax = 6;
 
@@ -42,7 +43,10 @@ std::uint64_t setAsideRowsOf(const Stages& outputs)
 // `job` is empty for the deployed one.
 class RunningJob {
 public:
-    RunningJob(const Origin& origin, std::string job) : origin_(origin), job_(std::move(job)) {}
+    RunningJob(const Origin& origin, std::string job, std::string output)
+        : origin_(origin), job_(std::move(job)), output_(std::move(output))
+    {
+    }
 
     Result<ClusterSnapshot> status() const
     {
@@ -50,24 +54,36 @@ public:
         return std::move(std::get<ClusterSnapshot>(answer));
     }
 
-    // Returns the outputs afterwards. A request is lost if the engine restarts just then.
-    Result<Stages> setAside(const std::string& name) const
+    // A status may not show the newest failures yet, so the request does not depend on it.
+    Status request()
     {
-        FS_TRY(ClusterSnapshot now, status());
-        Stages outputs = outputsNamed(name, now.stages);
-        const std::uint64_t before = setAsideRowsOf(outputs);
-        for (int asks = 0; firstOutputInError(outputs) != nullptr; ++asks) {
-            if (asks % kAsksPerRequest == 0) {
-                if (setAsideRowsOf(outputs) > before || asks == kRequestsMax * kAsksPerRequest)
-                    break;
-                FS_TRY([[maybe_unused]] const Message accepted, ask(SetAsideCommand{name}));
+        FS_TRY(const ClusterSnapshot now, status());
+        const Stages outputs = outputsNamed(output_, now.stages);
+        setAsideBefore_ = setAsideRowsOf(outputs);
+        if (outputs.empty()) return {};
+        shownBy_ = std::chrono::steady_clock::now() + kStatusAgeMax;
+        FS_TRY([[maybe_unused]] const Message accepted, ask(SetAsideCommand{output_}));
+        return {};
+    }
+
+    // Returns the outputs afterwards. A request is lost if the engine restarts just then.
+    Result<Stages> await() const
+    {
+        for (int asks = 1;; ++asks) {
+            FS_TRY(const ClusterSnapshot now, status());
+            Stages outputs = outputsNamed(output_, now.stages);
+            const bool hasActed = setAsideRowsOf(outputs) > setAsideBefore_;
+            if (firstOutputInError(outputs) == nullptr) {
+                if (hasActed || std::chrono::steady_clock::now() >= shownBy_) return outputs;
+            } else if (asks % kAsksPerRequest == 0) {
+                if (hasActed || asks == kRequestsMax * kAsksPerRequest) return outputs;
+                FS_TRY([[maybe_unused]] const Message accepted, ask(SetAsideCommand{output_}));
             }
             std::this_thread::sleep_for(kAskEvery);
-            FS_TRY(now, status());
-            outputs = outputsNamed(name, now.stages);
         }
-        return outputs;
     }
+
+    const std::string& name() const { return job_; }
 
 private:
     Result<Message> ask(CommandBody body) const
@@ -81,18 +97,25 @@ private:
 
     const Origin& origin_;
     std::string job_;
+    std::string output_;  // empty: all
+    std::uint64_t setAsideBefore_ = 0;
+    std::chrono::steady_clock::time_point shownBy_;
 };
 
 Result<Stages> setAsideInEngine(const SetAsideFlags& flags)
 {
-    const RunningJob deployed(flags.origin, {});
-    FS_TRY(const ClusterSnapshot cluster, deployed.status());
-    FS_TRY(Stages all, deployed.setAside(flags.output));
-    for (const CatalogEntry& entry : cluster.catalog) {
-        if (!entry.hasJob() || (!flags.output.empty() && entry.name != flags.output)) continue;
-        FS_TRY(Stages own, RunningJob(flags.origin, entry.name).setAside({}));
+    std::vector<RunningJob> jobs{{flags.origin, {}, flags.output}};
+    FS_TRY(const ClusterSnapshot cluster, jobs.front().status());
+    for (const CatalogEntry& entry : cluster.catalog)
+        if (entry.hasJob() && (flags.output.empty() || entry.name == flags.output))
+            jobs.emplace_back(flags.origin, entry.name, "");
+    for (RunningJob& job : jobs)
+        FS_TRY_STATUS(job.request());
+    Stages all;
+    for (const RunningJob& job : jobs) {
+        FS_TRY(Stages own, job.await());
         for (StageSnapshot& output : own)
-            output.output = entry.name;
+            if (!job.name().empty()) output.output = job.name();
         all.append_range(own);
     }
     return all;
@@ -130,8 +153,10 @@ int setAside(const SetAsideFlags& flags)
             text += printable(output.output) + ": " + std::to_string(rows)
                     + (rows == 1 ? " row is" : " rows are") + " set aside\n";
     const StageSnapshot* const failing = firstOutputInError(*outputs);
-    const int printed =
-        printOut(text.empty() && failing == nullptr ? "no output is in error\n" : text);
+    if (text.empty() && failing == nullptr)
+        text = flags.output.empty() ? "no output is in error\n"
+                                    : printable(flags.output) + " is not in error\n";
+    const int printed = printOut(text);
     if (failing == nullptr) return printed;
     return reportError(Error{Errc::kIo, printable(outputErrorText(*failing))}.withAdvice(
         "run this command again, or begin the job with SET on_error = 'skip'"));

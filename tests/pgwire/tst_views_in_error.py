@@ -44,7 +44,6 @@ class ViewsInError(CatalogTest):
         self.assert_fails("22P02", "TABLE totals")
         self.restart_cluster()
         self.assert_fails("22P02", "TABLE totals")
-        self.wait_for(lambda: "'x'" in (self.jobs()["totals"].problem or ""))
         self.assertEqual(self.call("set-aside", "totals").stdout, "totals: 1 row is set aside\n")
         self.db.add_notice_handler(lambda notice: self.notices.append(notice.message_primary))
         self.assertEqual(sorted(self.rows("TABLE totals")), [("a", 20), ("b", 8)])

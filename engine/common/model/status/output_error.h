@@ -6,7 +6,8 @@
 namespace foreshard {
 
 inline constexpr char kOutputErrorAdvice[] =
-    "correct or delete the row, or continue without it with `foreshard set-aside`";
+    "correct or delete the row (that of a file with `foreshard retry`), or continue without it "
+    "with `foreshard set-aside`";
 
 inline std::string outputErrorText(const std::string& subject, const std::string& failure,
                                    std::uint64_t failedRows)
