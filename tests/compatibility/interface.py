@@ -188,7 +188,7 @@ class Probe:
         (self.folder / "job.sql").write_text(QUERY)
         yield from self.keys("explain --json", "explain --sql job.sql --json")
         run = "run --sql job.sql --data sql --shards 2 --until-end --predictor off --report -"
-        for report in self.documents(f"{run} --sink jsonl:changes.jsonl"):
+        for report in self.documents(f"{run} --max-rejects 9 --sink jsonl:changes.jsonl"):
             yield from json_facts("report of a SQL job", report["stages"], ".stages")
             for line in (self.folder / "changes.jsonl").read_text().splitlines():
                 yield from json_facts("changes.jsonl", json.loads(line))
