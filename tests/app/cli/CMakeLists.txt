@@ -10,6 +10,5 @@ fs_add_test(tst_run_progress
     DEPENDS fs_engine_source)
 fs_add_test(tst_terminal_manners SOURCES tst_terminal_manners.cpp
     ${CMAKE_SOURCE_DIR}/app/cli/terminal.cpp)
-fs_add_test(tst_worker_advice
-    SOURCES tst_worker_advice.cpp ${CMAKE_SOURCE_DIR}/engine/server/partition/worker/worker_advice.cpp
-    DEPENDS fs_app_settings)
+fs_add_test(tst_worker_advice SOURCES tst_worker_advice.cpp
+    DEPENDS fs_app_settings fs_server_partition)

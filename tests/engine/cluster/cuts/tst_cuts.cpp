@@ -128,7 +128,8 @@ StreamSchema sqlJob(const char* query)
     const char* names =
         "CREATE TABLE names (id BIGINT, name TEXT) WITH (connector='sqlite', path='n.db');";
     // The dialect in which version_1.hex was recorded.
-    const auto job = compileSqlJob("SET dialect = 'flink';" + table("a") + table("b") + names + query);
+    const auto job =
+        compileSqlJob("SET dialect = 'flink';" + table("a") + table("b") + names + query);
     if (!job.ok()) qFatal("%s", job.error().message.c_str());
     return job->schema;
 }
