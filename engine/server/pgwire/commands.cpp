@@ -76,9 +76,9 @@ Status Commands::run(Portal& portal, bool withRows)
         return Error{Errc::kStale, "the transaction is aborted: a statement failed: send ROLLBACK"};
     if (portal.hasRun) return {};
     if (!Changes::handles(portal.tokens) && withRows) changes_.noteOtherStatement();
-    const Status status = dispatch(portal, withRows);
+    Status status = dispatch(portal, withRows);
     endStatement();
-    FS_TRY_STATUS(status);
+    if (!status.ok()) return status;
     portal.hasRun = true;
     portal.notices.append_range(tables_.takeNotices());
     if (changes_.session() != nullptr)

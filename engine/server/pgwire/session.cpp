@@ -204,9 +204,10 @@ private:
         FS_TRY_STATUS(body.finish());
         FS_TRY(std::vector<Tokens> statements, statementsOf(text_));
         for (Tokens& statement : statements) {
+            const bool isLast = context_.isScript || &statement == &statements.back();
             FS_TRY(Tokens tokens, withParameters(std::move(statement), {}));
             Portal portal(context_.memory, std::move(tokens));
-            portal.isLast = context_.isScript || &statement == &statements.back();
+            portal.isLast = isLast;
             startedAt_ = SteadyClock::now();
             if (Commands::returnsRows(portal.tokens)) FS_TRY_STATUS(describe(portal, true));
             FS_TRY_STATUS(execute(portal, 0));

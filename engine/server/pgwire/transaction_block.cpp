@@ -94,7 +94,7 @@ Result<std::string> TransactionBlock::finish(bool commits, bool chains,
         if (chains) modes[mode] = settings_.current().values().at(mode);
     const Status committed = commits ? changes_.commit(context) : Status{};
     end(commits && committed.ok());
-    FS_TRY_STATUS(committed);
+    if (!committed.ok()) return committed.error();
     for (const auto& [mode, value] : modes)
         FS_TRY_STATUS(assign(mode, value, false));
     if (chains) state_ = State::kOpen;
