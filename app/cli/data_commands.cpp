@@ -113,7 +113,8 @@ int printResults(ResultTable& table, const ResultFlags& flags, const ResultQuery
     const std::string& format = flags.format;
     if (const Status health = checkHealth(table); !health.ok()) return reportError(health.error());
     if (table.health().skippedRows > 0)
-        say("results: " + sql::skippedRowsText("the view", table.health().skippedRows), Tone::kWarning);
+        say("results: " + sql::skippedRowsText("the view", table.health().skippedRows),
+            Tone::kWarning);
     if (!table.isView()) sayBeyond(table, format);
     for (const OperatorSnapshot& one : table.operators()) {
         const bool asked =

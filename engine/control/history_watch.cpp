@@ -71,7 +71,8 @@ std::string membershipText(const CommandBody& body)
                + printable(m->name.substr(0, kNameBytesKept));
     if (const auto* m = std::get_if<SetAsideCommand>(&body))
         return "set aside the failed rows of "
-               + (m->output.empty() ? "all outputs" : printable(m->output.substr(0, kNameBytesKept)));
+               + (m->output.empty() ? "all outputs"
+                                    : printable(m->output.substr(0, kNameBytesKept)));
     if (std::holds_alternative<TestAlertCommand>(body)) return "send a test alert";
     return std::holds_alternative<InviteMachineCommand>(body) ? "create a join token" : "";
 }

@@ -301,7 +301,8 @@ Result<RetryOutcome> retryRejects(const RetryWords& words)
     outcome.warnings = operatorWarnings(last);
     for (const StageSnapshot& stage : last.stages)
         if (stage.isInError())
-            outcome.warnings.push_back(printable(outputErrorText(stage)) + ": " + kOutputErrorAdvice);
+            outcome.warnings.push_back(printable(outputErrorText(stage)) + ": "
+                                       + kOutputErrorAdvice);
     if (last.sink.pendingBytes > 0 || !last.sink.problem.empty())
         outcome.warnings.push_back(
             "pending outputs are kept for the next `foreshard run`: "

@@ -71,7 +71,7 @@ public:
                  held_.front().total == total || mutant(Mutant::kTakeUnfinishedWrite));
     }
 
-    std::optional<std::uint64_t> firstUndecided() const
+    std::optional<std::uint64_t> firstRetained() const
     {
         return held_.empty() ? std::nullopt : std::optional(held_.front().position);
     }

@@ -210,7 +210,7 @@ void Ingest::goOn()
     if (reading_.blockedAt) reading_.blocked += env_.strand.now() - *reading_.blockedAt;
     reading_.blockedAt.reset();
     const bool paused = options_.pause && options_.pause->holds(env_.strand.now())
-                        && (!stages_ || stages_->transactions().mayEndRound());
+                        && (!stages_ || stages_->progress().rounds.mayEndRound());
     reading_.pausedAtMs = paused ? std::min(reading_.pausedAtMs, env_.strand.wallNow()) : kNeverMs;
     // A shuffled source keeps receiving, and pauses its own share.
     if (paused && !reading_.shuffled && !reading_.holds && !pipeline_.needsLookahead())
@@ -231,15 +231,15 @@ void Ingest::goOn()
     const bool onlyStages =
         stages_ && blocks == 0 && reading_.lastBatch + batchesInFlight() <= boxes_.span().last;
     const std::uint64_t backlog = backlog_.bytes() + blocks * blockBytesOf(tables, options_);
-    const bool overflows =
-        stages_ && stages_->overflows(env_.strand.now(), pipeline_.reader().replayable());
+    const bool overflows = !rejectProblemOf(options_, notes_, stages_.get()).empty()
+        || (stages_ && stages_->overflows(env_.strand.now(), pipeline_.reader().replayable()));
     const ReadState state{routed_,
                           halted_,
                           isOver(),
                           reading_.holds,
                           reading_.keepsUp && !onlyStages,
                           batchesInFlight() + blocks,
-                          overflows || !rejectProblemOf(options_, notes_, stages_.get()).empty() ? UINT64_MAX : backlog};
+                          overflows ? UINT64_MAX : backlog};
     switch (ReadGate(options_.backlogBytesMax).next(state, [this] { return spaceIsLow(); })) {
         case ReadStep::kRest:
             return;
@@ -284,7 +284,7 @@ void Ingest::onRead(BlockPipeline::ReadNews news)
     // Time must not overtake a block. The next read repeats what this one has found.
     if (!news.times.empty() && pipeline_.blocks() == 0 && !stopped_) {
         if (waits && news.times.size() == 1) news.times.front().caughtUp = false;
-        if (stages_) stages_->transactions().noteRead(news.times);
+        if (stages_) stages_->progress().rounds.noteRead(news.times);
         reading_.clocks.take(news.times, {}, env_.strand.now());
         advanceClocks(reading_.clocks, time_, stages_.get(), position_, env_.strand.wallNow());
     }
@@ -384,7 +384,7 @@ Status Ingest::append(BlockPipeline::Block& block)
     const Source::Batch& batch = block.batch;
     const bool hasRecords = !batch.parsed.records.empty();
     const std::int64_t beforeMs = reading_.clocks.leastMs();
-    if (stages_) stages_->transactions().noteRead(batch.times);
+    if (stages_) stages_->progress().rounds.noteRead(batch.times);
     reading_.clocks.take(block.batch.takeTimes(), block.cut.times, block.readAt);
     if (hasRecords) {
         notes_.taken(batch.parsed);
@@ -400,7 +400,7 @@ Status Ingest::append(BlockPipeline::Block& block)
     if (stages_) {
         stages_->sourceRetry().succeeded();
         stages_->noteBlock(block.cut);
-        stages_->transactions().noteBlock(batch.endsInTransaction);
+        stages_->progress().rounds.noteBlock(batch.endsInTransaction);
     }
     if (block.recipe && heard_.recipe) heard_.recipe(std::move(block.recipe));
     BatchCore::Cut cut = batches_.take(std::move(block.cut), beforeMs);
@@ -520,10 +520,7 @@ void Ingest::closeTick(Nanos span, EdgeReport& report)
     // Time that closes no window needs no batch.
     if (batchesInFlight() == 0) report.source.streamTimeMs = reading_.clocks.leastMs();
     if (stages_) stages_->closeTick(report);
-    if (std::string problem = rejectProblemOf(options_, notes_, stages_.get()); !problem.empty()) {
-        report.source.problemCode = ProblemCode::kTooManyRejects;
-        report.source.problem = std::move(problem);
-    }
+    reportRejectProblem(rejectProblemOf(options_, notes_, stages_.get()), report.source);
 }
 
 }  // namespace foreshard

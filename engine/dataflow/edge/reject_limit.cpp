@@ -5,7 +5,7 @@
 namespace foreshard {
 
 std::string rejectProblemOf(const EdgeOptions& options, const SourceNotes& notes,
-                            const StageDriver* stages)
+                            StageDriver* stages)
 {
     const RowLimit& limit = options.rejectLimit;
     if (!limit.given()) return {};
@@ -23,6 +23,13 @@ std::string rejectProblemOf(const EdgeOptions& options, const SourceNotes& notes
     return "the job has stopped reading: " + std::to_string(rejected) + " of "
            + std::to_string(rows) + " rows were rejected, more than max-rejects " + limit.text
            + ": see the reasons with `foreshard rejects`, and raise the limit";
+}
+
+void reportRejectProblem(std::string problem, SourceSnapshot& source)
+{
+    if (problem.empty()) return;
+    source.problemCode = ProblemCode::kTooManyRejects;
+    source.problem = std::move(problem);
 }
 
 }  // namespace foreshard

@@ -10,6 +10,8 @@ class StageDriver;
 // Why the source may not be read; empty if the limit holds. A SQL job, which has `stages`, counts
 // the rows of its whole stream, and any other job those since its start.
 std::string rejectProblemOf(const EdgeOptions& options, const SourceNotes& notes,
-                            const StageDriver* stages);
+                            StageDriver* stages);
+// Does nothing if `problem` is empty.
+void reportRejectProblem(std::string problem, SourceSnapshot& source);
 
 }  // namespace foreshard

@@ -489,7 +489,8 @@ Result<ResultTable> tableOf(Disk& disk, const DataDirectory& dataDirectory,
     };
     FS_TRY(ResultTable table, runOf(request.result().stage, watch).run());
     const auto stateOf = [&](std::uint32_t stage) { return runOf(stage, {}).unitedState(); };
-    if (table.isView()) FS_TRY_STATUS(countToleratedRows(job, request.result(), archive, stateOf, table.health()));
+    if (table.isView())
+        FS_TRY_STATUS(countToleratedRows(job, request.result(), archive, stateOf, table.health()));
     return table;
 }
 

@@ -1,6 +1,7 @@
 #include "engine/server/catalog/catalog_session.h"
 
 #include "engine/common/base/letter_case.h"
+#include "engine/query/pipeline/sql_state.h"
 #include "engine/server/catalog/statements.h"
 
 namespace foreshard::catalog {
@@ -24,6 +25,16 @@ void describeWithNewViews(const JobCatalog& catalog, pg::Catalog& relations)
         relation.storedAs.clear();
     }
 }
+
+// Null for a view of the deployed job.
+const CatalogObject* objectOf(const JobCatalog& catalog, const sql::Output& view)
+{
+    const auto found = std::ranges::find(catalog.objects, view.name, storedNameOf);
+    return found == catalog.objects.end() ? nullptr : &*found;
+}
+
+// The SQLSTATE classes of a row's failure begin with 2.
+bool isAboutRow(const Error& error) { return *sql::stateCodeOf(error).value_or("") == '2'; }
 
 class CatalogSession final : public pg::ChangeSession {
 public:
@@ -57,7 +68,7 @@ public:
     Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& keys,
                                const MayWait& mayWait) override
     {
-        const CatalogObject* const object = objectOf(view);
+        const CatalogObject* const object = objectOf(*seen_.objects, view);
         if (object == nullptr) return deployed_.read(view, keys, mayWait);
         if (object->stream == 0) {
             FS_TRY(const OpenView open, openView(*object, mayWait));
@@ -68,7 +79,7 @@ public:
 
     Result<ViewSnapshot> snapshot(const sql::Output& view, const MayWait& mayWait) override
     {
-        const CatalogObject* const object = objectOf(view);
+        const CatalogObject* const object = objectOf(*seen_.objects, view);
         if (object == nullptr) return deployed_.snapshot(view, mayWait);
         if (object->stream == 0) {
             FS_TRY(const OpenView open, openView(*object, mayWait));
@@ -80,7 +91,7 @@ public:
     Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
                                   const MayWait& mayWait) override
     {
-        const CatalogObject* const object = objectOf(view);
+        const CatalogObject* const object = objectOf(*seen_.objects, view);
         if (object == nullptr) return deployed_.subscribe(view, lagBytesMax, mayWait);
         if (object->stream != 0)
             return Error{Errc::kUnsupported, "a table has no subscriptions"}.withAdvice(
@@ -99,7 +110,7 @@ public:
 
     std::uint64_t skippedRows(const sql::Output& view) override
     {
-        const CatalogObject* const object = objectOf(view);
+        const CatalogObject* const object = objectOf(*seen_.objects, view);
         if (object == nullptr) return deployed_.skippedRows(view);
         const std::shared_ptr<JobViews> job =
             object->stream == 0 ? cluster_.viewsOf(object->job) : nullptr;
@@ -232,13 +243,6 @@ private:
         return {};
     }
 
-    // Null for a view of the deployed job.
-    const CatalogObject* objectOf(const sql::Output& view) const
-    {
-        const auto found = std::ranges::find(seen_.objects->objects, view.name, storedNameOf);
-        return found == seen_.objects->objects.end() ? nullptr : &*found;
-    }
-
     Status checkExists(std::uint64_t generation, const MayWait& mayWait)
     {
         FS_TRY(const SharedJobCatalog newest, cluster_.current(mayWait));
@@ -277,7 +281,7 @@ private:
         const Result<bool> hasWrites =
             open.job->await(open.shape, messages, isPushed, open.mayWait);
         if (!hasWrites.ok())
-            return hasWrites.error().message.contains(kInError)
+            return isAboutRow(hasWrites.error())
                        ? hasWrites.error()
                        : hasWrites.error().during(title + " has not caught up");
         if (!*hasWrites)

@@ -29,7 +29,7 @@ public:
     // Until decide() should be called again, even without deliveries.
     std::optional<Nanos> timeToAsk() const;
 
-    std::optional<std::uint64_t> firstUndecided() const { return writes_.firstUndecided(); }
+    std::optional<std::uint64_t> firstRetained() const { return writes_.firstRetained(); }
     const TableSight& sight() const { return sight_; }
 
 private:

@@ -196,7 +196,7 @@ Result<std::vector<NatsDelivery>> NatsConsumer::pullAll(Nanos patience)
 
 std::optional<std::uint64_t> NatsConsumer::firstPending() const
 {
-    const auto position = commits_ ? commits_->firstUndecided() : std::nullopt;
+    const auto position = commits_ ? commits_->firstRetained() : std::nullopt;
     return position ? std::optional(*position + 1) : std::nullopt;
 }
 

@@ -21,6 +21,33 @@ std::uint64_t oldestEnded(const RoundRules& rules, const auto& stages, std::uint
     return round;
 }
 
+bool isInError(const auto& stage, const auto& shards)
+{
+    return stage.mayBeInError && !mutant(Mutant::kReleaseInError)
+           && std::ranges::any_of(stage.shards,
+                                  [&](ShardId id) { return shards.at(id).heard.hasFailures; });
+}
+
+void setMayBeInError(auto& stages, std::size_t stage, bool value, RoundProgress& progress)
+{
+    if (std::exchange(stages[stage].mayBeInError, value) == value) return;
+    progress.hasFailures =
+        std::ranges::any_of(stages, [](const auto& one) { return one.mayBeInError; });
+}
+
+bool needsFrame(ShardId id, const auto& shards, const auto& stages, const WatermarkCore& watermarks)
+{
+    const auto& shard = shards.at(id);
+    const std::int64_t ms = watermarks.watermarkMs(shard.stage);
+    return shard.needsFrame || (shard.withholds && !isInError(stages[shard.stage], shards))
+           || (shard.heard.n == shard.sent ? shard.heard.wakeMs <= ms : shard.sentMs < ms);
+}
+
+bool holdsChanges(const RoundRules::Stage& rule, const auto& stage, const StageProgress& progress)
+{
+    return rule.holds || stage.mayBeInError || (rule.isOutput && progress.rounds.hasTransactions);
+}
+
 // A shard with work left, or with a new failure, would keep its changes while the other shards
 // release theirs.
 bool mayRelease(const auto& shard, const RoundRules& rules, const WatermarkCore& watermarks)
@@ -47,34 +74,6 @@ RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCo
     for (std::size_t i = 0; i < stages_.size(); ++i)
         stages_[i].mayBeInError = rules_.stages[i].isOutput && progress.rounds.hasFailures;
     if (rules_.crossesShuffles) abandon(owner_);
-}
-
-bool RoundCore::isInError(std::size_t stage) const
-{
-    return stages_[stage].mayBeInError && !mutant(Mutant::kReleaseInError)
-           && std::ranges::any_of(stages_[stage].shards,
-                                  [this](ShardId id) { return shards_.at(id).heard.hasFailures; });
-}
-
-void RoundCore::setMayBeInError(std::size_t stage, bool value)
-{
-    if (std::exchange(stages_[stage].mayBeInError, value) == value) return;
-    progress_.rounds.hasFailures = std::ranges::any_of(stages_, &Stage::mayBeInError);
-}
-
-bool RoundCore::needsFrame(ShardId id) const
-{
-    const Shard& shard = shards_.at(id);
-    const std::int64_t ms = watermarks_.watermarkMs(shard.stage);
-    return shard.needsFrame || (shard.withholds && !isInError(shard.stage))
-           || (shard.heard.n == shard.sent ? shard.heard.wakeMs <= ms : shard.sentMs < ms);
-}
-
-bool RoundCore::holdsChanges(std::size_t stage) const
-{
-    const RoundRules::Stage& rule = rules_.stages[stage];
-    return rule.holds || stages_[stage].mayBeInError
-           || (rule.isOutput && progress_.rounds.hasTransactions);
 }
 
 void RoundCore::assign(const RouteTable& routes)
@@ -107,7 +106,7 @@ void RoundCore::sent(ShardId id, FrameNo n, bool hasFailures)
     if (drain_.isActive()) found->second.needsFrame = true;
     if (hasFailures && rules_.stages[found->second.stage].isOutput) {
         found->second.released = n;
-        setMayBeInError(found->second.stage, true);
+        setMayBeInError(stages_, found->second.stage, true, progress_.rounds);
     }
     needed_ = std::max(needed_, stages_[found->second.stage].closed() + 1);
 }
@@ -129,7 +128,7 @@ void RoundCore::heard(const Applied& applied)
         if (last.n != applied.n || applied.wakeMs <= cut.watermarkMs) cut.hasFailed = true;
     }
     const bool hadFailures = std::exchange(shard.heard, applied).hasFailures;
-    if (applied.hasFailures) setMayBeInError(shard.stage, true);
+    if (applied.hasFailures) setMayBeInError(stages_, shard.stage, true, progress_.rounds);
     // The other shards wait for the end of a round to release their changes.
     if (hadFailures && !applied.hasFailures)
         needed_ = std::max(needed_, stages_[shard.stage].closed() + 1);
@@ -272,10 +271,12 @@ RoundCore::Closing RoundCore::closing() const
     Closing all;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
         if (!mayClose(i)) continue;
-        if (holdsChanges(i) && !std::ranges::all_of(stages_[i].shards, isReady)) continue;
+        if (holdsChanges(rules_.stages[i], stages_[i], progress_)
+            && !std::ranges::all_of(stages_[i].shards, isReady))
+            continue;
         all.stages.set(i);
         for (const ShardId id : stages_[i].shards)
-            if (needsFrame(id)) all.shards.push_back(id);
+            if (needsFrame(id, shards_, stages_, watermarks_)) all.shards.push_back(id);
     }
     return all;
 }
@@ -287,18 +288,20 @@ void RoundCore::stamp(FrameHeader& header, const StageSet& closingStages)
     Shard& shard = found->second;
     const bool closes = closingStages[shard.stage];
     shard.sentMs = header.eventTimeMs;
-    const bool holds = holdsChanges(shard.stage);
+    const bool holds = holdsChanges(rules_.stages[shard.stage], stages_[shard.stage], progress_);
     shard.needsFrame = holds && !closes;
     if (!shard.needsFrame) shard.released = header.n;
     if (!holds) return;
-    if (closes) shard.withholds = isInError(shard.stage);
+    if (closes) shard.withholds = isInError(stages_[shard.stage], shards_);
     using enum sql::OutputMode;
     sql::setOutputMode(header, !closes ? kHoldBack : shard.withholds ? kWithhold : kRelease);
 }
 
 bool RoundCore::close()
 {
-    const auto lacksFrame = [this](ShardId id) { return needsFrame(id); };
+    const auto lacksFrame = [this](ShardId id) {
+        return needsFrame(id, shards_, stages_, watermarks_);
+    };
     bool changed = false;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
         Stage& stage = stages_[i];
@@ -307,7 +310,7 @@ bool RoundCore::close()
         for (const ShardId id : stage.shards)
             cut.ends[id] = {id, shards_.at(id).sent, shards_.at(id).heard.sinkN};
         stage.limitsMs.pop_front();
-        if (!isInError(i)) setMayBeInError(i, false);
+        if (!isInError(stages_[i], shards_)) setMayBeInError(stages_, i, false, progress_.rounds);
         if (stage.carefulRounds > 0) --stage.carefulRounds;
         changed = true;
     }

@@ -115,10 +115,6 @@ private:
         std::uint64_t closed() const { return ended + cuts.size(); }
     };
 
-    bool isInError(std::size_t stage) const;
-    bool needsFrame(ShardId id) const;
-    bool holdsChanges(std::size_t stage) const;
-    void setMayBeInError(std::size_t stage, bool value);
     bool mayClose(std::size_t stage) const;
     bool start(Instant now, bool inputIsOver);
     bool end(std::size_t index);

@@ -117,6 +117,17 @@ BatchCore::Cut cutDrainFrames(const StageDriver::Context& context, RoundCore& ro
     return batch;
 }
 
+// Those that can be in error. An empty name selects all outputs.
+std::set<std::size_t> stagesOfOutputs(const sql::Plan& plan, const std::string& output)
+{
+    std::set<std::size_t> stages;
+    for (std::size_t i = 0; plan.failsOnErrors() && i < plan.stages.size(); ++i)
+        if (const auto own = plan.stages[i].output;
+            own && (output.empty() || lowerCase(plan.outputs[*own].name) == lowerCase(output)))
+            stages.insert(i);
+    return stages;
+}
+
 }  // namespace
 
 bool admitsSourceBlock(const RoundCore& rounds, const CutBlock& block)
@@ -222,11 +233,7 @@ void StageDriver::onTruncate(const Truncate& truncate)
 
 void StageDriver::setAside(const std::string& output)
 {
-    const sql::Plan& plan = cutter_.plan();
-    for (std::size_t i = 0; plan.failsOnErrors() && i < plan.stages.size(); ++i)
-        if (const auto own = plan.stages[i].output;
-            own && (output.empty() || lowerCase(plan.outputs[*own].name) == lowerCase(output)))
-            setsAside_.insert(i);
+    setsAside_.merge(stagesOfOutputs(cutter_.plan(), output));
     pollSoon();
 }
 

@@ -63,8 +63,7 @@ public:
     LookupRetry& sourceRetry() { return sourceRetry_; }
     // Notes the counts and the arrival time of a block that is about to be appended.
     void noteBlock(const CutBlock& block);
-    RoundProgress& transactions() { return progress_.rounds; }
-    const StageProgress& progress() const { return progress_; }
+    StageProgress& progress() { return progress_; }
     const RoundCore& rounds() const { return rounds_; }
 
     // Advances the watermarks and gives the workers what has gathered.

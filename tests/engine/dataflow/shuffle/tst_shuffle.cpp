@@ -43,6 +43,7 @@ sql::Plan partitionedPlan(const std::string& query, int version = 8)
     for (sql::Stage& stage : plan.stages)
         stage.isRevised = stage.isRevised && version >= 7;
     plan.outputs[0].isConsistent = version >= 8;
+    plan.onError = sql::OnError::kSkip;  // as in all plans before version 12
     std::vector<sql::TablePartitioning> tables;
     if (plan.sources[0].name == "p") tables.push_back({{0}, "murmur2"});
     return sql::partitionPlan(plan, tables).value();

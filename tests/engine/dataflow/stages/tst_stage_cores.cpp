@@ -322,7 +322,9 @@ private Q_SLOTS:
         QVERIFY(!decodeProgress(bytes, 2).ok());
         for (std::size_t size = 1; size < bytes.size(); ++size)
             QVERIFY(!decodeProgress(bytes.substr(0, size), 1).ok());
-        bytes[0] = 4;
+        loading.rounds.hasFailures = true;
+        QVERIFY(decodeProgress(encodeProgress(loading), 1)->rounds.hasFailures);
+        bytes[0] = 5;
         QCOMPARE(decodeProgress(bytes, 1).error().code, Errc::kUnsupported);
     }
 
