@@ -1,5 +1,6 @@
 #include "engine/server/backup/restored_slots.h"
 
+#include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/postgres/replication_slots.h"
 #include "engine/connectors/postgres/table_address.h"
 #include "engine/connectors/source/row_origins.h"

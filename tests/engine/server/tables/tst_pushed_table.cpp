@@ -244,6 +244,7 @@ public:
             writes[kLedger].edits.push_back({{}, rowOf(id, 1)});
         }
         std::vector<TableChange> changes;
+        changes.reserve(tables_.size());
         for (PushedTable& one : tables_)
             changes.push_back({&one, &writes.at(one.id())});
         const auto tag = static_cast<std::uint32_t>(broker_.random() | 1U);
