@@ -65,10 +65,10 @@ QString stageDetails(std::span<const StageSnapshot> stages, const StageSnapshot&
     if (figures.valueErrors > 0)
         lines << QObject::tr("\u25B3 Values that became NULL: %1 (%2)")
                      .arg(formatCount(figures.valueErrors), engineText(figures.firstError));
-    if (figures.multipliesRows())
+    if (isMultiplying(figures))
         lines << QObject::tr("\u25B3 Multiplies rows: %1 in, %2 out")
                      .arg(formatCount(figures.rowsIn), formatCount(figures.rowsOut));
-    if (figures.multipliesRows() && !figures.fanOutKey.empty())
+    if (isMultiplying(figures) && !figures.fanOutKey.empty())
         lines << QObject::tr("\u25B3 Key with the most partners: %1")
                      .arg(plainText(figures.fanOutKey));
     if (figures.unmatched > 0)

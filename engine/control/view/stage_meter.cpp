@@ -71,7 +71,7 @@ std::vector<StageMeter::Sum> StageMeter::sums() const
         const NodeShardReport* entry = view_.reported(id);
         sum.complete = sum.complete && entry != nullptr && entry->state != ShardState::kRestoring;
         if (entry == nullptr) continue;
-        sample.figures.add(entry->stage);
+        addStageFigures(sample.figures, entry->stage);
         sample.figures.nextTimerMs = std::min(sample.figures.nextTimerMs, entry->timers.nextMs);
         sample.latencyMicros = std::max(sample.latencyMicros, entry->lagMicros);
         sum.blocked = sum.blocked || entry->outputsFull;

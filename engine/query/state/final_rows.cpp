@@ -316,7 +316,7 @@ void FinalRows::unite(const FinalRows& other)
 {
     for (std::size_t i = 0; i < figures_.size(); ++i)
         figures_[i].add(other.figures_[i]);
-    stageCounts_.add(other.stageCounts_);
+    addStageFigures(stageCounts_, other.stageCounts_);
     mergeSpilled(spilled_, other.spilled_);
     other.forEach([this](const Row& row) { append(row); });
 }

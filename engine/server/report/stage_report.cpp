@@ -122,7 +122,7 @@ nlohmann::ordered_json stagesJson(const ClusterSnapshot& snapshot)
                        {"shards", shardsOfStage(snapshot, stage.number)}});
         all.back().update(stageSampleJson(stage));
         all.back()["first_value_error"] = stage.figures.firstError;
-        all.back()["multiplies_rows"] = stage.figures.multipliesRows();
+        all.back()["multiplies_rows"] = isMultiplying(stage.figures);
         all.back()["fan_out_rows"] = stage.figures.fanOutRows;
         all.back()["fan_out_key"] = printable(stage.figures.fanOutKey);
     }
@@ -167,7 +167,7 @@ std::string stageLossSummary(const ClusterSnapshot& snapshot)
 {
     StageFigures sum;
     for (const StageSnapshot& stage : snapshot.stages)
-        sum.add(stage.figures);
+        addStageFigures(sum, stage.figures);
     std::string text;
     for (const auto& [count, noun] : {std::pair{sum.late, "late row"},
                                       {sum.valueErrors, "value error"},
@@ -196,7 +196,7 @@ std::string multiplicationLines(const ClusterSnapshot& snapshot)
 {
     std::string text;
     for (const StageSnapshot& stage : snapshot.stages)
-        if (stage.figures.multipliesRows())
+        if (isMultiplying(stage.figures))
             text.append("warning: ").append(multiplicationWarning(stage)).append("\n");
     return text;
 }
@@ -216,7 +216,7 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
         if (figures.setAsideRows > 0)
             warnings.push_back(stageTitle(stage) + " has set aside "
                                + amountOf(figures.setAsideRows, "row") + " with an error");
-        if (figures.multipliesRows()) warnings.push_back(multiplicationWarning(stage));
+        if (isMultiplying(figures)) warnings.push_back(multiplicationWarning(stage));
         // The stage of a changelog table also counts the changes that it has skipped.
         if (figures.valueErrors > 0 && stage.name.starts_with("upsert-")) {
             warnings.push_back(stageTitle(stage) + " counted "

@@ -268,7 +268,7 @@ private:
     {
         StageFigures sum;
         for (const auto& [id, owner] : run_.ledger.shards)
-            if (!owner.into.there()) sum.add(sql::stageFiguresOf(shardOf(id).state));
+            if (!owner.into.there()) addStageFigures(sum, sql::stageFiguresOf(shardOf(id).state));
         if (sum.unmatched > 0) violations_.report("stages", "a retraction has found no row");
         const std::uint64_t late = run_.stream.pipeline->late;
         if (run_.stream.idleMs > 0 || sum.late == late) return;

@@ -181,7 +181,7 @@ void mergeJob(ClusterSnapshot& total, const ClusterSnapshot& one)
         using S = StageSample;
         S& stage = total.stages[i];
         const S& more = one.stages[i];
-        stage.figures.add(more.figures);
+        addStageFigures(stage.figures, more.figures);
         addMembers(stage, more, &S::rowsInPerSecond, &S::rowsOutPerSecond, &S::shards);
         maxMembers(stage, more, &S::latencyMicros, &S::backpressure);
         keepEarlier(stage.watermarkMs, more.watermarkMs);

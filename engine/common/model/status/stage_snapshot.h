@@ -56,38 +56,41 @@ struct StageFigures {
     std::uint64_t failedRows = 0;
     std::uint64_t setAsideRows = 0;
 
-    bool multipliesRows() const
-    {
-        constexpr std::uint64_t kRowsMin = 100'000;
-        return fanOutRows >= kRowsMin || (rowsOut >= kRowsMin && rowsOut / 10 >= rowsIn);
-    }
-    void add(const StageFigures& other)
-    {
-        rowsIn += other.rowsIn;
-        rowsOut += other.rowsOut;
-        late += other.late;
-        unmatched += other.unmatched;
-        valueErrors += other.valueErrors;
-        if (firstError.empty()) firstError = other.firstError;
-        stateEntries += other.stateEntries;
-        stateBytes += other.stateBytes;
-        steps.add(other.steps);
-        skipped += other.skipped;
-        held += other.held;
-        released += other.released;
-        outputsDropped += other.outputsDropped;
-        deferred += other.deferred;
-        applied += other.applied;
-        nextTimerMs = std::min(nextTimerMs, other.nextTimerMs);
-        if (failure.empty()) failure = other.failure;
-        failedRows += other.failedRows;
-        setAsideRows += other.setAsideRows;
-        if (other.fanOutRows <= fanOutRows) return;
-        fanOutRows = other.fanOutRows;
-        fanOutKey = other.fanOutKey;
-    }
     friend bool operator==(const StageFigures&, const StageFigures&) = default;
 };
+
+inline bool isMultiplying(const StageFigures& figures)
+{
+    constexpr std::uint64_t kRowsMin = 100'000;
+    return figures.fanOutRows >= kRowsMin
+           || (figures.rowsOut >= kRowsMin && figures.rowsOut / 10 >= figures.rowsIn);
+}
+
+inline void addStageFigures(StageFigures& sum, const StageFigures& other)
+{
+    sum.rowsIn += other.rowsIn;
+    sum.rowsOut += other.rowsOut;
+    sum.late += other.late;
+    sum.unmatched += other.unmatched;
+    sum.valueErrors += other.valueErrors;
+    if (sum.firstError.empty()) sum.firstError = other.firstError;
+    sum.stateEntries += other.stateEntries;
+    sum.stateBytes += other.stateBytes;
+    sum.steps.add(other.steps);
+    sum.skipped += other.skipped;
+    sum.held += other.held;
+    sum.released += other.released;
+    sum.outputsDropped += other.outputsDropped;
+    sum.deferred += other.deferred;
+    sum.applied += other.applied;
+    sum.nextTimerMs = std::min(sum.nextTimerMs, other.nextTimerMs);
+    if (sum.failure.empty()) sum.failure = other.failure;
+    sum.failedRows += other.failedRows;
+    sum.setAsideRows += other.setAsideRows;
+    if (other.fanOutRows <= sum.fanOutRows) return;
+    sum.fanOutRows = other.fanOutRows;
+    sum.fanOutKey = other.fanOutKey;
+}
 
 // What the edge knows of a stage's inputs.
 struct EdgeStageReport {

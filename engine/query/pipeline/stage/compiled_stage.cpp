@@ -318,10 +318,11 @@ CompiledStage::Outcome CompiledStage::run(KeyedState& state, StageFrame frame,
     finishRows(state, header, work);
     if (accounts_) addFates(stage_, work.fates, dropped, figures);
     const ValueErrors errors = outcome.values.replacedValues();
-    figures.add({0, rows.size(), work.late, work.unmatched, errors.count, errors.first});
+    addStageFigures(figures,
+                    {0, rows.size(), work.late, work.unmatched, errors.count, errors.first});
     figures.fanOutRows = work.fanOutRows;
     figures.fanOutKey = std::move(work.fanOutKey);
-    state.finalRows().stageCounts().add(figures);
+    addStageFigures(state.finalRows().stageCounts(), figures);
     exchanges ? overflow.exchange(rows, outcome.values) : overflow.limit(rows, olderBytes);
     if (older.size() > 0) {
         older.append(rows, allRows(rows.size()));

@@ -175,7 +175,7 @@ private:
     {
         StageFigures all = ofInputs_;
         for (const LocalShard& shard : shards_)
-            all.add(stageFiguresOf(*shard.state));
+            addStageFigures(all, stageFiguresOf(*shard.state));
         return all;
     }
 
@@ -266,7 +266,7 @@ private:
             values.texts.join(std::move(checked.bytes));
         }
         const ValueErrors errors = values.replacedValues();
-        ofInputs_.add({.valueErrors = errors.count, .firstError = errors.first});
+        addStageFigures(ofInputs_, {.valueErrors = errors.count, .firstError = errors.first});
         if (!stage.output) shard.out = {RowBatch(stage.columns)};
         shard.watermarkMs = std::max(shard.watermarkMs, watermarkOf(stage));
         FS_TRY_STATUS(applyFrame(compiled, shard, std::move(frame), out));
