@@ -128,6 +128,12 @@ std::set<std::size_t> stagesOfOutputs(const sql::Plan& plan, const std::string& 
     return stages;
 }
 
+bool isWriting(std::size_t stage, const auto& pipelines, const auto& inFlight)
+{
+    const auto hasStage = [stage](const auto& one) { return one.stages[stage]; };
+    return pipelines[stage].blocks() > 0 || std::ranges::any_of(inFlight, hasStage);
+}
+
 }  // namespace
 
 bool admitsSourceBlock(const RoundCore& rounds, const CutBlock& block)
@@ -267,12 +273,6 @@ void StageDriver::pollSoon()
     }));
 }
 
-bool StageDriver::isWriting(std::size_t stage) const
-{
-    const auto hasStage = [stage](const Appended& one) { return one.stages[stage]; };
-    return pipelines_[stage].blocks() > 0 || std::ranges::any_of(inFlight_, hasStage);
-}
-
 Status StageDriver::cutOutputs(std::size_t stage, const Input& input, Routing routing)
 {
     OutputPipeline& pipeline = pipelines_[stage];
@@ -298,7 +298,8 @@ Status StageDriver::cutOutputs(std::size_t stage, const Input& input, Routing ro
         return {};
     // After a stop, the topic keeps its rows.
     FS_TRY(std::vector<StageOutput> outputs,
-           shuffles_->receive(stage, isWriting(stage), input.stopped ? 0 : bytes));
+           shuffles_->receive(stage, isWriting(stage, pipelines_, inFlight_),
+                              input.stopped ? 0 : bytes));
     if (!outputs.empty()) pipeline.start(std::move(outputs), routing);
     return {};
 }
@@ -310,7 +311,7 @@ bool StageDriver::mayCut(std::size_t stage)
     if (queue.outputs.empty() || !hasRoomAfter(pipelines_[stage], stage, watermarks_, options))
         return false;
     if (queue.bytes >= options.batchBytes / 4) return true;
-    if (isWriting(stage)) return false;
+    if (isWriting(stage, pipelines_, inFlight_)) return false;
     const bool bulk = context_.backlog.bytes() > options.batchBytes;
     const Nanos left = (bulk ? kGatherOutputsInBulk : kGatherOutputs)
                        - (context_.env.strand.now() - queue.outputs.front().receivedAt);

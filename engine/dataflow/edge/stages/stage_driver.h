@@ -102,7 +102,6 @@ private:
     };
 
     void pollSoon();
-    bool isWriting(std::size_t stage) const;
     bool mayCut(std::size_t stage);
     Status cutOutputs(std::size_t stage, const Input& input, Routing routing);
     // Advances the watermarks and the rounds, which depend on each other.

@@ -195,7 +195,8 @@ std::optional<CalendarSpan> parseCalendarSpan(BytesView text)
         months += *count * static_cast<double>(unit->months);
         ms += *count * static_cast<double>(unit->ms) / (isMicros ? 1000 : 1);
         micros += static_cast<long double>(*count) * unit->ms * (isMicros ? 1 : 1000);
-        days += std::trunc(*count * static_cast<double>(unit->ms / kDayMs));
+        const std::int64_t wholeDays = unit->ms / kDayMs;
+        days += std::trunc(*count * static_cast<double>(wholeDays));
     } while (!text.empty());
     if (!(std::abs(ms) < 1e15 && std::abs(months) < 1e6 && std::abs(days) < 5e7)
         || months != std::round(months))

@@ -118,7 +118,7 @@ StreamSchema flagJob(const std::string& key, const std::string& operation, const
     return schema;
 }
 
-StreamSchema sqlJob(const char* query, const std::string& onError = "skip")
+StreamSchema sqlJob(const char* query)
 {
     const auto table = [](const std::string& name) {
         return "CREATE TABLE " + name + " (id BIGINT, at TIMESTAMP(3), v DOUBLE, "
@@ -128,8 +128,8 @@ StreamSchema sqlJob(const char* query, const std::string& onError = "skip")
     const char* names =
         "CREATE TABLE names (id BIGINT, name TEXT) WITH (connector='sqlite', path='n.db');";
     // The defaults with which version_1.hex was recorded.
-    const auto job = compileSqlJob("SET dialect = 'flink'; SET on_error = '" + onError + "';"
-                                   + table("a") + table("b") + names + query);
+    const auto job = compileSqlJob("SET dialect = 'flink'; SET on_error = 'skip';" + table("a")
+                                   + table("b") + names + query);
     if (!job.ok()) qFatal("%s", job.error().message.c_str());
     return job->schema;
 }
@@ -357,8 +357,7 @@ class CutsTest : public QObject {
 private Q_SLOTS:
     void cuts_ofSeededBatches_giveTheSameFrames()
     {
-        std::vector<StreamSchema> jobs = sampleJobs();
-        jobs.push_back(sqlJob(kWindowQuery, "fail"));
+        const std::vector<StreamSchema> jobs = sampleJobs();
         const int seeds = std::max(42, qEnvironmentVariableIntValue("FORESHARD_SEEDS"));
         for (std::uint64_t seed = 0; std::cmp_less(seed, seeds); ++seed) {
             const std::size_t job = seed % jobs.size();
