@@ -5,6 +5,7 @@
 #include "app/cli/run/run_settings.h"
 #include "app/settings/add_option.h"
 #include "engine/common/base/letter_case.h"
+#include "engine/common/model/plain_text.h"
 #include "engine/common/model/status/output_error.h"
 
 #include <thread>

@@ -130,7 +130,7 @@ Result<Scalar> postgresCast(Scalar value, DataType type, const std::string& zone
     if (value.type.kind == TypeKind::kText && type.isArray()
         && innermostOf(type).kind != TypeKind::kJson) {
         FS_TRY(value, inputOfText(value, arrayOf({TypeKind::kText}), {}));
-        const Result<Scalar> array = postgresCast(value, type, zone, isExplicit);
+        Result<Scalar> array = postgresCast(value, type, zone, isExplicit);
         if (!array.ok() || !isLiteral(value) || isLiteral(*array)) return array;
         return withState(stateOfInvalid(innermostOf(type)),
                          Error{Errc::kInvalid, "'" + postgresArrayText(value.text, value.type)
