@@ -10,21 +10,20 @@ from partitioned import worker_pids
 
 
 def spoil(row):
-    return row | {"buyer": "canary-value<!channel>"} if row["n"] % 2 else row
+    return row | {"buyer": "canary-value"} if row["n"] % 2 else row
 
 
 class OneProcess(AlertingTest):
     def test_an_incident_is_delivered_after_retries_and_outlives_the_process(self):
         self.webhook.status, self.rate, self.change = 503, 50, spoil
-        self.begin(predictor="off")
+        self.begin(predictor="off", alert_name="shop<!channel>")
         self.wait_for(lambda: "HTTP 503" in self.ctl("status").stdout)
         self.assertIn("HTTP 503", self.ctl("test-alert").stderr)
 
         self.webhook.status = 200
         first = self.notified("rows-rejected")
 
-        self.assertRegex(first["text"], "^shop: .* of the new rows are rejected")
-        self.assertIn("canary-value&lt;!channel&gt;", first["text"])
+        self.assertRegex(first["text"], "^shop&lt;!channel&gt;: .* of the new rows are rejected")
         self.assertIn("was delivered", self.ctl("test-alert").stdout)
         self.assertEqual(self.webhook.received[-1]["state"], "test")
         self.assert_bundle_is_clean()

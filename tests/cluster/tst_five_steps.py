@@ -109,6 +109,8 @@ class FiveSteps(ProgramTest):
         self.assertNotIn("--timeout", refused)
         with mock.patch.dict(os.environ, INPUT="orders.csv"):
             self.call("start")
+            self.wait_for(lambda: "rejected line 3" in self.call("results", code=None).stderr)
+            self.call("set-aside")
             self.await_total(20)
 
     def test_a_backup_with_any_damaged_file_is_refused(self):

@@ -160,7 +160,7 @@ class ParquetSource(ProgramTest):
             self.write(name, {"d": [Decimal(row[0]) for row in rows],
                               "l": [[{"p": Decimal(row[1])}] for row in rows]})
         write("a.parquet", [("1.10", "1.10")])
-        job = TABLE + "SELECT sum(d) AS d, sum(l[1].p) AS p FROM t"
+        job = SKIP_ERRORS + TABLE + "SELECT sum(d) AS d, sum(l[1].p) AS p FROM t"
         self.query(job)
         write("b.parquet", [("0.0049", "1"), ("1", "0.0049"), ("2.5000", "2.5000")])
         self.assertEqual(self.query(job), [["3.60", "3.60"]])
@@ -172,7 +172,7 @@ class ParquetSource(ProgramTest):
         (self.folder / "in").mkdir()
         duck("COPY (SELECT 'NaN'::DOUBLE a, '-inf'::FLOAT b, 'infinity'::DATE c, "
              f"'-infinity'::TIMESTAMPTZ d) TO '{self.folder}/in/a.parquet'")
-        done = self.finish("--query", f"SET dialect = 'postgresql'; {TABLE} SELECT * FROM t")
+        done = self.finish("--query", f"{SKIP_ERRORS} {TABLE} SELECT * FROM t")
         self.assertIn("NaN or infinity in table t", done.stderr)
         self.assertEqual(self.results()[1:], [["", "", "9999-12-31", "0001-01-01T00:00:00.000Z"]])
 
@@ -182,7 +182,7 @@ class ParquetSource(ProgramTest):
             self.write("a.parquet", {"note": notes}, store_schema=keeps_dictionary,
                        dictionary_pagesize_limit=2**23)
             shutil.rmtree(self.folder / "data", ignore_errors=True)
-            engine = self.start("--query", TABLE + "SELECT count(note) AS c FROM t")
+            engine = self.start("--query", SKIP_ERRORS + TABLE + "SELECT count(note) AS c FROM t")
             self.wait_for(lambda: self.applied() == 3001)
             peak = re.search(r"VmHWM:\s*(\d+)", self.read(f"/proc/{engine.pid}/status"))
             engine.terminate()
@@ -201,7 +201,7 @@ class ParquetSource(ProgramTest):
 
     def test_reprocessing_with_a_higher_limit_reads_a_large_row(self):
         self.write("a.parquet", {"notes": [["a"], ["x" * 2**19] * 3]})
-        job = TABLE + "SELECT count(notes) AS c FROM t"
+        job = SKIP_ERRORS + TABLE + "SELECT count(notes) AS c FROM t"
         self.assertIn("--record-max", self.finish("--query", job, code=None).stderr)
         self.assertEqual(self.results()[1:], [["1"]])
         self.assertEqual(self.query(job, "--reprocess", "--record-max", "4MiB"), [["2"]])

@@ -291,9 +291,9 @@ private:
         for (const CatalogColumn& column : stored_.columns) {
             const std::string condition = isOfJob(column) ? "" : hasOwnValue(column, stored_);
             if (condition.empty()) continue;
-            FS_TRY(const std::string count,
-                   connection_.run({"SELECT count(CASE WHEN " + condition + " THEN 1 END) FROM "
-                                    + stored_.sql() + " AS t" + where}));
+            std::string query = "SELECT count(CASE WHEN " + condition;
+            query.append(" THEN 1 END) FROM ").append(stored_.sql()).append(" AS t").append(where);
+            FS_TRY(const std::string count, connection_.run({query}));
             if (count != "0")
                 return refuse("cannot be rewritten: that would delete the values of its column "
                                   + sqlName(column.name) + " in " + countedRows(count),

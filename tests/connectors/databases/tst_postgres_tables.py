@@ -38,7 +38,8 @@ class Rows(PostgresSourceTest):
         for _ in "snapshot", "stream":
             self.sql("INSERT INTO every DEFAULT VALUES; INSERT INTO every VALUES (DEFAULT, "
                      + ", ".join(f"'{one[1]}'" for one in VALUES) + ")")
-            self.finish(*self.job)
+            self.assertIn("NaN or infinity", self.finish(*self.job, code=1).stderr)
+            self.call("set-aside", "--data", "data")
         self.assertEqual([row[1:] for row in sorted(self.results()[1:])],
                          [[""] * len(VALUES), [one[2] for one in VALUES]] * 2)
 
