@@ -195,6 +195,7 @@ Status removeInterruptedBackups(const std::string& parent)
 
 Status embedRepository(Disk& disk, const DataDirectory& data)
 {
+    FS_TRY_STATUS(disk.createDirectories(data.at(kEmbeddedFolder)));  // with the backup's mode
     FS_TRY_STATUS(uploadCheckpoints(disk, data, embeddedUri(data), kEmbeddedId)
                       .during("copy the checkpoints"));
     return bindEmbeddedRepository(data);
