@@ -96,6 +96,8 @@ class Monitoring(ProgramTest):
         named = RULES.read_text() + json.dumps(dashboard["templating"])
         # Only a partitioned cluster has this series; tst_partitions checks it.
         named = named.replace("foreshard_partition_load_ratio[", "[")
+        # Only a SQL job has this one; tst_stage_status checks it.
+        named = named.replace("foreshard_stage_failed_rows >", ">")
         for expression in asked + re.findall(r"\b(?:foreshard|process)_\w+(?:{.*?})?", named):
             filled = expression.replace("$instance", self.address).replace("$__rate_interval", "1m")
             with self.subTest(expression):

@@ -54,6 +54,8 @@ class StageStatus(ProgramTest):
         direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         series = 'foreshard_stage_late_rows{stage="1",name="%s"} 1' % status["stages"][0]["name"]
         self.wait_for(lambda: series in direct.open(f"http://{address}/metrics").read().decode())
+        self.assertRegex(direct.open(f"http://{address}/metrics").read().decode(),
+                         r'foreshard_stage_failed_rows{stage="2".*} 0')
         self.wait_for(lambda: '"value_errors": 1' in self.ctl("samples", "--json").stdout)
 
     def test_a_restore_and_a_rescale_repeat_no_row_and_a_stop_drains_all_stages(self):

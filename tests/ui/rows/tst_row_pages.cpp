@@ -28,7 +28,7 @@ namespace {
 
 using Counts = QList<std::uint64_t>;
 
-constexpr const char* kViews = R"(
+constexpr const char* kViews = R"(SET on_error = 'skip';
 CREATE TABLE t (id BIGINT, k TEXT, v BIGINT, ts TIMESTAMPTZ(3),
     WATERMARK FOR ts AS ts - INTERVAL '1' SECOND) WITH (uri = 'csv:t.csv');
 CREATE MATERIALIZED VIEW tens AS SELECT window_start, upper(k) AS k, sum(v) AS n
