@@ -118,7 +118,7 @@ constexpr std::array kOptimizedQueries = {
      "% 2 = 0 AND b.g = 1 GROUP BY b.g")};
 
 // For the fault word `failures`. The first four fail while a key has a certain count, at the
-// output, in an earlier stage, before a stage and in a join. The others fail for good.
+// output, in an earlier stage, before a stage and in a join. The others fail permanently.
 constexpr std::array kFailingQueries = {
     ("SELECT k, 100 / (n - 4) AS part FROM counts"),
     ("SELECT n % 3 AS m, sum(100 / (n - 5)) AS total FROM counts GROUP BY n % 3"),

@@ -43,7 +43,7 @@ public:
         std::vector<FileLedger::Number> changed;  // grown, new, missing or in another file
         std::vector<LeftOut> leftOut;
         std::optional<Error> unreadable;
-        // A file that was edited or is a copy, unless it is just being written anew; and its size.
+        // The error and the size of an edited or copied file, which may still be being rewritten.
         std::optional<std::pair<Error, std::uint64_t>> edited;
         std::optional<FileLedger::Number> foreignNews;  // see ForeignFiles::news()
     };
