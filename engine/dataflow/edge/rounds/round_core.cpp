@@ -13,51 +13,6 @@ constexpr std::uint64_t kReservedRounds = 64;
 constexpr std::uint32_t kFailuresBeforeCare = 2;
 constexpr std::uint32_t kCarefulRounds = 4;
 
-std::uint64_t oldestEnded(const RoundRules& rules, const auto& stages, std::uint64_t started)
-{
-    std::uint64_t round = started;
-    for (std::size_t i = 0; i < stages.size(); ++i)
-        if (rules.stages[i].takesPart) round = std::min(round, stages[i].ended);
-    return round;
-}
-
-bool isInError(const auto& stage, const auto& shards)
-{
-    return stage.mayBeInError && !mutant(Mutant::kReleaseInError)
-           && std::ranges::any_of(stage.shards,
-                                  [&](ShardId id) { return shards.at(id).heard.hasFailures; });
-}
-
-void setMayBeInError(auto& stages, std::size_t stage, bool value, RoundProgress& progress)
-{
-    if (std::exchange(stages[stage].mayBeInError, value) == value) return;
-    progress.hasFailures =
-        std::ranges::any_of(stages, [](const auto& one) { return one.mayBeInError; });
-}
-
-bool needsFrame(ShardId id, const auto& shards, const auto& stages, const WatermarkCore& watermarks)
-{
-    const auto& shard = shards.at(id);
-    const std::int64_t ms = watermarks.watermarkMs(shard.stage);
-    return shard.needsFrame || (shard.withholds && !isInError(stages[shard.stage], shards))
-           || (shard.heard.n == shard.sent ? shard.heard.wakeMs <= ms : shard.sentMs < ms);
-}
-
-bool holdsChanges(const RoundRules::Stage& rule, const auto& stage, const StageProgress& progress)
-{
-    return rule.holds || stage.mayBeInError || (rule.isOutput && progress.rounds.hasTransactions);
-}
-
-// A shard with work left, or with a new failure, would keep its changes while the other shards
-// release theirs.
-bool mayRelease(const auto& shard, const RoundRules& rules, const WatermarkCore& watermarks)
-{
-    const RoundRules::Stage& rule = rules.stages[shard.stage];
-    const FrameNo lastWithWork = rule.leavesWork || rule.findsFailures ? shard.sent : 0;
-    return shard.heard.n >= std::max(shard.released, lastWithWork)
-           && shard.heard.wakeMs > watermarks.watermarkMs(shard.stage);
-}
-
 }  // namespace
 
 RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCore& watermarks,
@@ -68,11 +23,10 @@ RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCo
       pace_(rules_.crossesShuffles),
       commits_(rules_, progress),
       drain_(rules_, progress),
+      errors_(rules_, progress.rounds),
       stages_(plan.stages.size()),
       owner_(progress.rounds.reserved + 1)
 {
-    for (std::size_t i = 0; i < stages_.size(); ++i)
-        stages_[i].mayBeInError = rules_.stages[i].isOutput && progress.rounds.hasFailures;
     if (rules_.crossesShuffles) abandon(owner_);
 }
 
@@ -93,8 +47,11 @@ void RoundCore::assign(const RouteTable& routes)
         if (isKnown && shard.slotsSince == owner.slotsSince) continue;
         shard = {owner.stage - 1, owner.slotsSince, progress_.shards[owner.shard].lastN};
         shard.released = shard.sent + 1;
+        errors_.forget(owner.shard);
         isResharded = !isFirst;
     }
+    for (const auto& [id, shard] : before)
+        errors_.forget(id);
     if (isResharded) abandon(started_);
 }
 
@@ -106,7 +63,7 @@ void RoundCore::sent(ShardId id, FrameNo n, bool hasFailures)
     if (drain_.isActive()) found->second.needsFrame = true;
     if (hasFailures && rules_.stages[found->second.stage].isOutput) {
         found->second.released = n;
-        setMayBeInError(stages_, found->second.stage, true, progress_.rounds);
+        errors_.suspect(found->second.stage);
     }
     needed_ = std::max(needed_, stages_[found->second.stage].closed() + 1);
 }
@@ -127,10 +84,9 @@ void RoundCore::heard(const Applied& applied)
         // Work that is left after the round's last frame would mix with the next round.
         if (last.n != applied.n || applied.wakeMs <= cut.watermarkMs) cut.hasFailed = true;
     }
-    const bool hadFailures = std::exchange(shard.heard, applied).hasFailures;
-    if (applied.hasFailures) setMayBeInError(stages_, shard.stage, true, progress_.rounds);
+    shard.heard = applied;
     // The other shards wait for the end of a round to release their changes.
-    if (hadFailures && !applied.hasFailures)
+    if (errors_.heard(shard.stage, applied.shard, applied.hasFailures))
         needed_ = std::max(needed_, stages_[shard.stage].closed() + 1);
 }
 
@@ -155,12 +111,19 @@ FrameNo RoundCore::outputLimit(std::size_t stage, ShardId id) const
     return cuts.empty() || !shards_.contains(id) ? UINT64_MAX : cuts.front().ends.at(id).n;
 }
 
+std::uint64_t RoundCore::oldestEnded() const
+{
+    std::uint64_t round = started_;
+    for (std::size_t i = 0; i < stages_.size(); ++i)
+        if (rules_.stages[i].takesPart) round = std::min(round, stages_[i].ended);
+    return round;
+}
+
 bool RoundCore::start(Instant now, bool inputIsOver)
 {
     if (!progress_.rounds.mayEndRound() || isAlone_) return false;
     const bool wanted =
-        needed_ > started_
-        && pace_.allowsRound(now, started_ - oldestEnded(rules_, stages_, started_), inputIsOver);
+        needed_ > started_ && pace_.allowsRound(now, started_ - oldestEnded(), inputIsOver);
     if (!wanted && startedElsewhere_ <= started_) return false;
     ++started_;
     pace_.noteRound(now);
@@ -178,7 +141,7 @@ bool RoundCore::end(std::size_t index)
     const Cut& cut = stage.cuts.front();
     if (cut.hasFailed) {
         // The earlier rounds are still worth completing.
-        if (oldestEnded(rules_, stages_, started_) < stage.ended) return false;
+        if (oldestEnded() < stage.ended) return false;
         if (++stage.failures >= kFailuresBeforeCare) stage.carefulRounds = kCarefulRounds;
         abandon(stage.ended + 1);
         return true;
@@ -213,7 +176,7 @@ bool RoundCore::advance(Instant now, bool inputIsOver, bool isStopped)
     for (std::size_t i = 0; i < stages_.size(); ++i)
         changed = end(i) || changed;
     changed = start(now, inputIsOver) || changed;
-    pace_.noteInFlight(started_ - oldestEnded(rules_, stages_, started_));
+    pace_.noteInFlight(started_ - oldestEnded());
     if (changed) limitWatermarks();
     return changed;
 }
@@ -263,20 +226,39 @@ bool RoundCore::mayClose(std::size_t stage) const
            });
 }
 
+bool RoundCore::needsFrame(ShardId id) const
+{
+    const Shard& shard = shards_.at(id);
+    const std::int64_t ms = watermarks_.watermarkMs(shard.stage);
+    return shard.needsFrame || (shard.withholds && !errors_.isInError(shard.stage))
+           || (shard.heard.n == shard.sent ? shard.heard.wakeMs <= ms : shard.sentMs < ms);
+}
+
+bool RoundCore::holdsChanges(std::size_t stage) const
+{
+    const RoundRules::Stage& rule = rules_.stages[stage];
+    return rule.holds || errors_.mayBeInError(stage)
+           || (rule.isOutput && progress_.rounds.hasTransactions);
+}
+
 RoundCore::Closing RoundCore::closing() const
 {
+    // A shard with work left, or with a new failure, would keep its changes while the other shards
+    // release theirs.
     const auto isReady = [this](ShardId id) {
-        return mayRelease(shards_.at(id), rules_, watermarks_);
+        const Shard& shard = shards_.at(id);
+        const RoundRules::Stage& rule = rules_.stages[shard.stage];
+        const FrameNo lastWithWork = rule.leavesWork || rule.findsFailures ? shard.sent : 0;
+        return shard.heard.n >= std::max(shard.released, lastWithWork)
+               && shard.heard.wakeMs > watermarks_.watermarkMs(shard.stage);
     };
     Closing all;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
         if (!mayClose(i)) continue;
-        if (holdsChanges(rules_.stages[i], stages_[i], progress_)
-            && !std::ranges::all_of(stages_[i].shards, isReady))
-            continue;
+        if (holdsChanges(i) && !std::ranges::all_of(stages_[i].shards, isReady)) continue;
         all.stages.set(i);
         for (const ShardId id : stages_[i].shards)
-            if (needsFrame(id, shards_, stages_, watermarks_)) all.shards.push_back(id);
+            if (needsFrame(id)) all.shards.push_back(id);
     }
     return all;
 }
@@ -288,20 +270,18 @@ void RoundCore::stamp(FrameHeader& header, const StageSet& closingStages)
     Shard& shard = found->second;
     const bool closes = closingStages[shard.stage];
     shard.sentMs = header.eventTimeMs;
-    const bool holds = holdsChanges(rules_.stages[shard.stage], stages_[shard.stage], progress_);
+    const bool holds = holdsChanges(shard.stage);
     shard.needsFrame = holds && !closes;
     if (!shard.needsFrame) shard.released = header.n;
     if (!holds) return;
-    if (closes) shard.withholds = isInError(stages_[shard.stage], shards_);
+    if (closes) shard.withholds = errors_.isInError(shard.stage);
     using enum sql::OutputMode;
     sql::setOutputMode(header, !closes ? kHoldBack : shard.withholds ? kWithhold : kRelease);
 }
 
 bool RoundCore::close()
 {
-    const auto lacksFrame = [this](ShardId id) {
-        return needsFrame(id, shards_, stages_, watermarks_);
-    };
+    const auto lacksFrame = [this](ShardId id) { return needsFrame(id); };
     bool changed = false;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
         Stage& stage = stages_[i];
@@ -310,7 +290,7 @@ bool RoundCore::close()
         for (const ShardId id : stage.shards)
             cut.ends[id] = {id, shards_.at(id).sent, shards_.at(id).heard.sinkN};
         stage.limitsMs.pop_front();
-        if (!isInError(stages_[i], shards_)) setMayBeInError(stages_, i, false, progress_.rounds);
+        errors_.closeRound(i);
         if (stage.carefulRounds > 0) --stage.carefulRounds;
         changed = true;
     }
@@ -321,7 +301,7 @@ bool RoundCore::close()
 bool RoundCore::isIdle() const
 {
     const bool mayStart = progress_.rounds.mayEndRound() && !isAlone_;
-    return !drain_.isActive() && oldestEnded(rules_, stages_, started_) == started_
+    return !drain_.isActive() && oldestEnded() == started_
            && (!mayStart || std::max(needed_, startedElsewhere_) <= started_);
 }
 
@@ -337,8 +317,8 @@ RoundCore::Standing RoundCore::standing() const
         for (const ShardId id : stage.shards)
             round.ends.push_back({id, std::min(shards_.at(id).sent, outputLimit(i, id))});
     }
-    return {needed_, oldestEnded(rules_, stages_, started_),
-            !progress_.rounds.mayEndRound() && !pace_.hasStartedRound(), std::move(rounds)};
+    return {needed_, oldestEnded(), !progress_.rounds.mayEndRound() && !pace_.hasStartedRound(),
+            std::move(rounds)};
 }
 
 RoundMark RoundCore::markOf(std::size_t stage) const

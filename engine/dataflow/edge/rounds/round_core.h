@@ -5,6 +5,7 @@
 #include "engine/common/model/rows/frame.h"
 #include "engine/dataflow/edge/rounds/boundary_drain.h"
 #include "engine/dataflow/edge/rounds/commit_points.h"
+#include "engine/dataflow/edge/rounds/output_errors.h"
 #include "engine/dataflow/edge/rounds/round_pace.h"
 #include "engine/dataflow/edge/stages/watermark_core.h"
 
@@ -110,11 +111,13 @@ private:
         std::uint32_t failures = 0;       // in a row
         std::uint32_t carefulRounds = 0;  // that close only when the shards have no work left
         Shuffle shuffle = {};
-        bool mayBeInError = false;  // of an output, until it has released its changes again
 
         std::uint64_t closed() const { return ended + cuts.size(); }
     };
 
+    std::uint64_t oldestEnded() const;
+    bool needsFrame(ShardId id) const;
+    bool holdsChanges(std::size_t stage) const;
     bool mayClose(std::size_t stage) const;
     bool start(Instant now, bool inputIsOver);
     bool end(std::size_t index);
@@ -126,6 +129,7 @@ private:
     RoundPace pace_;
     CommitPoints commits_;
     BoundaryDrain drain_;
+    OutputErrors errors_;
     std::map<ShardId, Shard> shards_;  // without those that a merge ends
     std::vector<Stage> stages_;
     std::uint64_t owner_;  // see RoundMark
