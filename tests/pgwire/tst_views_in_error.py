@@ -69,6 +69,17 @@ class ViewsInError(CatalogTest):
         self.append("sales.csv", "c,y")
         self.wait_for(lambda: "more than max-rejects 1" in (self.jobs()["limited"].problem or ""))
 
+    def test_a_query_names_the_failure_of_a_deployed_job_without_waiting(self):
+        self.append("changes.jsonl", '{"op": "c", "after": {"id": "x"}}')
+        self.append("job.sql", f"""CREATE TABLE changes (id int PRIMARY KEY)
+            WITH (path = '{self.folder}/changes.jsonl', format = 'debezium-json');
+            CREATE MATERIALIZED VIEW broken AS TABLE changes""")
+        self.call("deploy", "job.sql", code=None)
+        self.wait_for(lambda: "is failing" in self.call("status", code=None).stdout)
+        self.rows("SET statement_timeout = '50s'")
+        for query in "TABLE broken", "TABLE foreshard.freshness":
+            self.assertIn("cannot apply the change", self.await_failure(query))
+
 
 if __name__ == "__main__":
     unittest.main()

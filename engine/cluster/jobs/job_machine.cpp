@@ -201,8 +201,9 @@ void describePartitions(const ClusterSnapshot& status, CatalogEntry& entry)
     entry.lagMs = static_cast<std::uint64_t>(std::max<std::int64_t>(status.flow.lagMs, 0));
     for (const std::string& problem : {status.source.problem, status.sink.problem})
         if (entry.problem.empty()) entry.problem = problem;
-    if (const StageSnapshot* const failed = firstOutputInError(status.stages);
-        failed != nullptr && entry.problem.empty())
+    const StageSnapshot* const failed = firstOutputInError(status.stages);
+    entry.isInError = failed != nullptr && entry.problem.empty();
+    if (entry.isInError)
         entry.problem = outputErrorText("it", failed->figures.failure, failed->figures.failedRows);
 }
 

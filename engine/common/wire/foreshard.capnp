@@ -2223,6 +2223,7 @@ struct CatalogEntry {
   lagMs @9 :UInt64;
   problem @10 :Text;
   partitions @11 :List(PartitionSnapshot);
+  isInError @12 :Bool;
 }
 
 struct JobSnapshot {
@@ -2326,6 +2327,7 @@ struct Finding {
   line @6 :UInt32;
   shard @7 :UInt32;
   machine @8 :Text;
+  isFailure @9 :Bool;
 }
 
 struct IncidentCause {

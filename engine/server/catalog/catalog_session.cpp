@@ -9,7 +9,6 @@ namespace {
 
 constexpr std::uint64_t kNoticedLagMs = 10'000;
 constexpr Nanos kDeployedWait = 500ms;
-constexpr char kInError[] = "it is in error";
 
 // The job of a new materialized view starts at the commit. Until then, its transaction reads one
 // that has only pushed tables as a plain view.
@@ -268,7 +267,7 @@ private:
         };
         const CatalogEntry now = cluster_.lastStateOf(job.generation);
         // The read itself fails while the view is in error, and it knows that earlier.
-        if (now.problem.empty() ? now.lagMs > kNoticedLagMs : !now.problem.contains(kInError))
+        if (now.problem.empty() ? now.lagMs > kNoticedLagMs : !now.isInError)
             notices_.insert(
                 title + " is not current: "
                 + (!now.problem.empty()

@@ -203,7 +203,8 @@ void addStoppedShards(const ClusterSnapshot& status, Symptoms& all)
                         .text = partitionName(stopped->id) + " is " + nameOf(stopped->state)
                                 + (stopped->problem.empty() ? "" : ": " + shown(stopped->problem)),
                         .advice = "read the log of its machine",
-                        .machine = stopped->owner},
+                        .machine = stopped->owner,
+                        .isFailure = stopped->state == PartitionState::kFailing},
                        kRestartLastsMs,
                        true});
     // A shard that replays is at work, and its lag has a cause of its own.

@@ -1,7 +1,6 @@
 #include "engine/server/views/view_replicas.h"
 
 #include "engine/common/env/real/system_random.h"
-#include "engine/common/model/status/finding_codes.h"
 #include "engine/common/wire/codec.h"
 #include "engine/query/adhoc/row_index.h"
 #include "engine/query/pipeline/sql_state.h"
@@ -42,10 +41,8 @@ sql::RowPages rowsOfPartitions(const std::vector<Partition>& partitions, const s
 // A partition whose worker keeps exiting will not answer.
 Status checkNotFailing(const Diagnosis& diagnosis)
 {
-    const std::string failing = std::string(" is ") + nameOf(PartitionState::kFailing) + ':';
     for (const Finding& one : diagnosis.findings)
-        if (one.code == finding::kPartitionDown && one.text.contains(failing))
-            return Error{Errc::kUnavailable, one.text}.withAdvice(one.advice);
+        if (one.isFailure) return Error{Errc::kUnavailable, one.text}.withAdvice(one.advice);
     return {};
 }
 

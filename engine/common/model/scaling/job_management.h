@@ -85,6 +85,7 @@ struct CatalogEntry {
     std::uint64_t lagMs = 0;
     std::string problem = {};
     std::vector<PartitionSnapshot> partitions = {};  // only in the cluster's status
+    bool isInError = false;  // the problem is a rejected row or a failed value
 
     bool hasJob() const { return generation != 0; }
     bool runs() const { return state == "running" || state == "done" || state == "moving"; }

@@ -43,6 +43,7 @@ struct Finding {
     std::uint32_t line = 0;  // of the job's SQL; 0: none
     ShardId shard = kNoShard;
     std::string machine = {};
+    bool isFailure = false;  // a partition keeps failing, so a query need not wait for it
 
     bool isAlert() const { return severity != EventSeverity::kInfo; }
     friend bool operator==(const Finding&, const Finding&) = default;
