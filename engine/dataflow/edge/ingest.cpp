@@ -231,7 +231,7 @@ void Ingest::goOn()
     const bool onlyStages =
         stages_ && blocks == 0 && reading_.lastBatch + batchesInFlight() <= boxes_.span().last;
     const std::uint64_t backlog = backlog_.bytes() + blocks * blockBytesOf(tables, options_);
-    const bool overflows = !rejectProblemOf(options_, notes_, stages_.get()).empty()
+    const bool overflows = RejectCount(options_, notes_, stages_.get()).isOverLimit()
         || (stages_ && stages_->overflows(env_.strand.now(), pipeline_.reader().replayable()));
     const ReadState state{routed_,
                           halted_,
@@ -520,7 +520,7 @@ void Ingest::closeTick(Nanos span, EdgeReport& report)
     // Time that closes no window needs no batch.
     if (batchesInFlight() == 0) report.source.streamTimeMs = reading_.clocks.leastMs();
     if (stages_) stages_->closeTick(report);
-    reportRejectProblem(rejectProblemOf(options_, notes_, stages_.get()), report.source);
+    RejectCount(options_, notes_, stages_.get()).report(report.source);
 }
 
 }  // namespace foreshard

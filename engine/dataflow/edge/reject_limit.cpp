@@ -4,32 +4,30 @@
 
 namespace foreshard {
 
-std::string rejectProblemOf(const EdgeOptions& options, const SourceNotes& notes,
-                            StageDriver* stages)
+RejectCount::RejectCount(const EdgeOptions& options, const SourceNotes& notes, StageDriver* stages)
+    : limit(options.rejectLimit)
 {
-    const RowLimit& limit = options.rejectLimit;
-    if (!limit.given()) return {};
-    const SourceSnapshot& source = notes.report();
-    std::uint64_t rejected = source.recordsRejected;
-    std::uint64_t rows = rejected + source.recordsIn + source.recordsFiltered;
-    if (stages != nullptr && !stages->progress().tables.empty()) {
-        rejected = rows = 0;
-        for (const TableCounts& table : stages->progress().tables) {
-            rejected += table.rejected;
-            rows += table.accepted + table.filtered + table.rejected;
-        }
+    if (!limit.given()) return;
+    if (stages == nullptr || stages->progress().tables.empty()) {
+        const SourceSnapshot& source = notes.report();
+        rejected = source.recordsRejected;
+        rows = rejected + source.recordsIn + source.recordsFiltered;
+        return;
     }
-    if (!limit.isPassedSoFar(rejected, rows)) return {};
-    return "the job has stopped reading: " + std::to_string(rejected) + " of "
-           + std::to_string(rows) + " rows were rejected, more than max-rejects " + limit.text
-           + ": see the reasons with `foreshard rejects`, and raise the limit";
+    for (const TableCounts& table : stages->progress().tables) {
+        rejected += table.rejected;
+        rows += table.accepted + table.filtered + table.rejected;
+    }
 }
 
-void reportRejectProblem(std::string problem, SourceSnapshot& source)
+void RejectCount::report(SourceSnapshot& source) const
 {
-    if (problem.empty()) return;
+    if (!isOverLimit()) return;
     source.problemCode = ProblemCode::kTooManyRejects;
-    source.problem = std::move(problem);
+    source.problem = "the job has stopped reading: " + std::to_string(rejected) + " of "
+                     + std::to_string(rows) + " rows were rejected, more than max-rejects "
+                     + limit.text
+                     + ": see the reasons with `foreshard rejects`, and raise the limit";
 }
 
 }  // namespace foreshard

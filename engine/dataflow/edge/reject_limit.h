@@ -7,11 +7,19 @@ namespace foreshard {
 
 class StageDriver;
 
-// Why the source may not be read; empty if the limit holds. A SQL job, which has `stages`, counts
-// the rows of its whole stream, and any other job those since its start.
-std::string rejectProblemOf(const EdgeOptions& options, const SourceNotes& notes,
-                            StageDriver* stages);
-// Does nothing if `problem` is empty.
-void reportRejectProblem(std::string problem, SourceSnapshot& source);
+// The rows that the limit applies to: those of the whole stream for a SQL job, which has `stages`,
+// and otherwise those since the job's start.
+struct RejectCount {
+    RejectCount(const EdgeOptions& options, const SourceNotes& notes, StageDriver* stages);
+
+    // The source may then not be read.
+    bool isOverLimit() const { return limit.given() && limit.isPassedSoFar(rejected, rows); }
+    // Does nothing within the limit.
+    void report(SourceSnapshot& source) const;
+
+    const RowLimit& limit;
+    std::uint64_t rejected = 0;
+    std::uint64_t rows = 0;
+};
 
 }  // namespace foreshard
