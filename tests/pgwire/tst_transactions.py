@@ -5,8 +5,10 @@ import logging
 import random
 import shutil
 import signal
+import sqlite3
 import subprocess
 import threading
+import time
 import unittest
 
 import asyncpg
@@ -180,6 +182,32 @@ class Transactions(CatalogTest):
                           and ["0", f"{3000 * n + 1}\n"] in commits("plain"))
         self.assertEqual([{total for total, _ in commits(name)} for name in ("keyed", "plain")],
                          [{"300000"}, {"0"}])
+
+    def test_a_sink_with_several_partitions_commits_a_transaction_at_once(self):
+        self.rows(TABLES + "; INSERT INTO a SELECT i, 100 FROM generate_series(1, 64) i;"
+                           "INSERT INTO b SELECT k FROM a")
+        queries = {"grouped": "SELECT k, sum(v) AS v FROM a GROUP BY k", "copied": "TABLE a",
+                   "joined": "SELECT k, v FROM a JOIN b USING (k)"}
+        for name, query in queries.items():
+            self.rows(f"""CREATE SINK {name} WITH (connector = 'sqlite', table = 'rows',
+                path = '{self.folder}/{name}.db', partitions = 3) AS {query}""")
+        seen = set()
+
+        def have_moved(amount):
+            states = []
+            for name in queries:
+                with contextlib.closing(sqlite3.connect(self.folder / f"{name}.db")) as db:
+                    with contextlib.suppress(sqlite3.OperationalError):
+                        states += db.execute("SELECT sum(v), max(v) FROM rows HAVING count(*) > 0")
+            seen.update(total for total, _ in states)
+            return states == [(6400, 100 + amount)] * len(queries)
+        for amount in range(6):
+            deadline = time.monotonic() + 120
+            while not have_moved(amount):
+                self.assertLess(time.monotonic(), deadline)
+                time.sleep(0.002)
+            self.rows("UPDATE a SET v = v + CASE WHEN k % 2 = 0 THEN 1 ELSE -1 END")
+        self.assertEqual(seen, {6400})
 
     @unittest.skipUnless(shutil.which("strace"), "needs strace")
     def test_the_private_broker_is_synced_before_a_commit_is_acknowledged(self):

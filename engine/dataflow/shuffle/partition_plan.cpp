@@ -188,7 +188,9 @@ private:
             sides.resize(std::max<std::size_t>(sides.size(), input.side + 1U));
             sides[input.side].push_back(std::move(input));
         }
-        if (keyed && !byKey(sides.front()).unite(byKey(sides.back())).isKnown())
+        if (stage.output && plan_.outputs[*stage.output].isGathered)
+            gather(stage, std::span(sides).first(isStar ? 1 : sides.size()));
+        else if (keyed && !byKey(sides.front()).unite(byKey(sides.back())).isKnown())
             shuffleSides(stage, sides);
         for (std::size_t table = 1; isStar && table < sides.size(); ++table)
             broadcast(stage, sides[table]);
@@ -214,6 +216,13 @@ private:
         }
         for (Side& side : sides)
             shuffle(stage, side, side.front().key);
+    }
+
+    void gather(Stage& stage, std::span<Side> sides)
+    {
+        for (Side& side : sides)
+            if (distributionOf(side).columnsBy(kShuffleScheme) != ColumnList{})
+                shuffle(stage, side, {});
     }
 
     // The upstream stage sends its own rows if nothing else reads or changes them.
@@ -242,7 +251,7 @@ private:
         if (splits) {
             splitAggregate(sender, input, *group);
             sender.summary = "pre-aggregate";
-            key = input.key;
+            if (!key.empty()) key = input.key;
         }
         sender.summary.append(sender.summary.empty() ? "" : kThen) += shuffleSummary(sender, key);
         distributions_[input.from] = Distribution::by(kShuffleScheme, key);

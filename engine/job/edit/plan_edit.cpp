@@ -151,6 +151,7 @@ private:
         Output& now = edit_.plan.outputs[output];
         // A replay of the kept frames must repeat their outputs.
         now.isConsistent = before.isConsistent;
+        now.isGathered = before.isGathered;
         Stage& stage = candidates_[stageWriting(stored_, old)];
         stage.output = output;
         stage.columns = now.columns;

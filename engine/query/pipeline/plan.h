@@ -250,6 +250,7 @@ struct Output {
     Options options = {};             // of a sink table
     std::vector<SortKey> order = {};  // in which a view is shown
     bool isConsistent = false;        // changes are released by rounds: docs/internals/rounds.md
+    bool isGathered = false;          // its stage runs in partition 0, so a commit has all its rows
 };
 // False for a blackhole table, whose rows are never sent.
 bool goesToSink(const Output& output);

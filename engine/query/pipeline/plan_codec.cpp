@@ -354,10 +354,12 @@ void transfer(PlanStream& stream, Stage& value)
 
 void transfer(PlanStream& stream, Output& value)
 {
-    auto& [name, columns, primaryKey, retracts, materialized, options, order, isConsistent] = value;
+    auto& [name, columns, primaryKey, retracts, materialized, options, order, isConsistent,
+           isGathered] = value;
     transferAll(stream, name, columns, primaryKey, retracts, materialized, options);
     if (stream.version >= 5) transfer(stream, order);
     if (stream.version >= 8) transfer(stream, isConsistent);
+    if (stream.version >= 12) transfer(stream, isGathered);
 }
 
 void transfer(PlanStream& stream, Plan& value)
@@ -440,7 +442,8 @@ std::string encodePlan(const Plan& plan)
         transfer(stream, copy);
         return stream;
     };
-    if (plan.failsOnErrors()) return encode(12).written;
+    if (plan.failsOnErrors() || std::ranges::any_of(plan.outputs, &Output::isGathered))
+        return encode(12).written;
     if (std::ranges::any_of(plan.stages, starJoinOf)) return encode(11).written;
     if (isOptimized(plan)) return encode(10).written;
     PlanStream newest = encode(9);

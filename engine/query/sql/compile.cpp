@@ -1,6 +1,7 @@
 #include "engine/query/sql/compile.h"
 
 #include "engine/common/base/letter_case.h"
+#include "engine/query/pipeline/pushed_sources.h"
 #include "engine/query/sql/binding/bind_expression.h"
 #include "engine/query/sql/binding/bind_statement.h"
 #include "engine/query/sql/dialect.h"
@@ -64,6 +65,10 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
     plan.onError = catalog.onError;
     for (SourceTable& table : plan.sources)
         table.skipsRejected = plan.failsOnErrors() && asksToSkipRejected(table.options);
+    // Partitions commit separately, which would divide a client's transaction.
+    if (std::ranges::any_of(plan.sources, isPushed))
+        for (Output& output : plan.outputs)
+            output.isGathered = output.isConsistent && !output.materialized;
     return plan;
 }
 

@@ -129,7 +129,7 @@ std::string encodedStages(Plan plan)
     for (Options* options : tableOptionsOf(plan))
         options->clear();
     for (Output& output : plan.outputs)
-        output.isConsistent = false;
+        output.isConsistent = output.isGathered = false;
     for (Stage& stage : plan.stages) {
         stage.isRevised = false;
         stage.reason.clear();

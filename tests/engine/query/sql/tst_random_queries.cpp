@@ -214,8 +214,10 @@ public:
             tables.back().columns = {static_cast<std::size_t>(k - table.columns.begin())};
             partitionedByK_.insert(table.name[0]);
         }
-        const Result<Plan> partitioned = partitionPlan(compiled, tables);
-        if (partitioned.ok() && encodePlan(withoutShuffles(*partitioned)) != encodePlan(compiled))
+        Plan whole = compiled;
+        whole.outputs.front().isGathered = random_.chance(250);
+        const Result<Plan> partitioned = partitionPlan(whole, tables);
+        if (partitioned.ok() && encodePlan(withoutShuffles(*partitioned)) != encodePlan(whole))
             return Error{Errc::kInvalid, "removing the shuffles gives another plan"};
         if (!partitioned.ok()) return partitioned.error();
         return check(*partitioned, operators);
