@@ -58,6 +58,15 @@ class Views(ProgramTest):
         self.assertIn("zero", self.refusal("results", "--where", "1 / (id + 5) = 1"))
         self.assertIn("one row", self.refusal("results", "--where", "paid GROUP BY id"))
 
+    def test_a_condition_has_the_dialect_of_its_job(self):
+        self.append("t.csv", "n,Region", "1,North", "2,South")
+        for dialect, rows in ("postgresql", "1,North\n"), ("flink", ""):
+            self.call("run", "--data", dialect, "--until-end", "--query",
+                      f"SET dialect = '{dialect}'; CREATE TABLE t WITH (path = 't.csv'); TABLE t")
+            for condition in "round(n::double precision / 2) = 0", "Region = 'North' AND 2.5::float8::int = 2":
+                self.assertEqual(self.call("results", "--data", dialect, "--where", condition).stdout,
+                                 "n,Region\n" + rows)
+
     def test_view_is_chosen_by_name_and_other_queries_are_refused(self):
         self.run_query("""CREATE MATERIALIZED VIEW "Total" AS SELECT count(*) AS n FROM t;
             CREATE MATERIALIZED VIEW ones AS SELECT nullif(k, 0) AS k FROM t WHERE k < 2""", 10)

@@ -134,7 +134,7 @@ Result<JobViews> askForViews(const ui::AskEngine& job)
     FS_TRY(const Bytes parts, askForRows(job, question));
     RemoteResults results;
     FS_TRY(const ResultTable table, results.merge(parts, question));
-    if (table.isView()) return JobViews{results.viewNames(), results.dialect()};
+    if (table.isView()) return JobViews{results.viewNames(), table.dialect()};
     JobViews views;
     for (const OperatorSnapshot& one : table.operators())
         views.names.push_back(one.name);

@@ -18,12 +18,10 @@ enum LayoutForm : std::uint8_t {
 // Added to the form if the number of skipped rows follows it.
 constexpr std::uint64_t kHasSkippedRows = 16;
 
-LayoutForm layoutFormOf(const CompiledJob& job, const JobResult& result)
+LayoutForm layoutFormOf(const JobResult& result)
 {
     if (result.view == nullptr) return kOperatorLayout;
-    const Result<sql::Plan> plan = sql::decodePlan(job.description().storedPlan);
-    return plan.ok() && plan->dialect == sql::SqlDialect::kPostgres ? kPostgresViewLayout
-                                                                    : kViewLayout;
+    return result.dialect == sql::SqlDialect::kPostgres ? kPostgresViewLayout : kViewLayout;
 }
 
 void appendPiece(Bytes& out, BytesView piece)
@@ -63,7 +61,7 @@ void appendLayout(Bytes& out, const CompiledJob& job, const JobResult& result,
     appendNames(out, result.keyColumns);
     appendNames(out, result.columns);
     appendVarint(out, result.timed ? 1 : 0);
-    const LayoutForm form = layoutFormOf(job, result);
+    const LayoutForm form = layoutFormOf(result);
     appendVarint(out, form + (skippedRows > 0 ? kHasSkippedRows : 0));
     if (skippedRows > 0) appendVarint(out, skippedRows);
     for (std::size_t i = 0; result.view != nullptr && i < result.columns.size(); ++i) {
@@ -159,7 +157,7 @@ void RemoteResults::takeLayout(NumberReader& reader, sql::OutputHealth& health)
     const std::uint64_t marks = takeVarint(reader);
     if (marks >= kHasSkippedRows) health.skippedRows += takeVarint(reader);
     const std::uint64_t form = marks % kHasSkippedRows;
-    if (form == kPostgresViewLayout) dialect_ = sql::SqlDialect::kPostgres;
+    if (form == kPostgresViewLayout) result_.dialect = sql::SqlDialect::kPostgres;
     result_.view = form != kOperatorLayout ? &view_ : nullptr;
     view_.columns.clear();
     for (std::size_t i = 0; result_.view != nullptr && i < result_.columns.size(); ++i) {

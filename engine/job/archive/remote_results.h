@@ -21,7 +21,6 @@ public:
     // The table borrows this object and `parts`. The caller applies selectRows(). Call once.
     Result<ResultTable> merge(BytesView parts, const ResultsCommand& command);
     const std::vector<std::string>& viewNames() const { return viewNames_; }
-    sql::SqlDialect dialect() const { return dialect_; }
 
 private:
     void takeLayout(NumberReader& reader, sql::OutputHealth& health);
@@ -30,7 +29,6 @@ private:
     sql::Output view_;
     OperatorPlan top_;
     std::vector<std::string> viewNames_;
-    sql::SqlDialect dialect_ = sql::SqlDialect::kFlink;
 };
 
 }  // namespace foreshard

@@ -31,6 +31,7 @@ public:
     const std::vector<std::string>& columns() const { return result_->columns; }
     bool isView() const { return result_->view != nullptr; }
     const sql::Output& view() const { return *result_->view; }  // REQUIRES: isView()
+    sql::SqlDialect dialect() const { return result_->dialect; }
     std::size_t size() const { return content_.rows.size(); }
     // Of a view: a binary sort key.
     BytesView key(std::size_t row) const { return content_.rows[row].key; }

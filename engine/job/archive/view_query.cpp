@@ -6,7 +6,7 @@
 #include "engine/query/pipeline/scalar/stored_text.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 #include "engine/query/pipeline/steps/step_chain.h"
-#include "engine/query/sql/compile.h"
+#include "engine/query/sql/compile_query.h"
 
 #include <algorithm>
 #include <cctype>
@@ -48,33 +48,22 @@ sql::RowBatch typedColumnsOf(const ResultTable& table, const sql::Fields& fields
     return batch;
 }
 
-std::string quotedIdentifier(const std::string& name)
+Result<sql::Plan> planOfCondition(const ResultTable& table, const std::string& condition)
 {
-    std::string quoted = "\"";
-    for (const char c : name)
-        quoted.append(c == '"' ? 2 : 1, c);
-    return quoted + '"';
-}
-
-Result<sql::Plan> planOfCondition(const sql::Output& view, const std::string& condition)
-{
-    std::string columns;
-    for (const sql::Field& field : view.columns) {
-        columns += (columns.empty() ? "" : ", ") + quotedIdentifier(field.name) + ' ';
-        columns += field.type.kind == sql::TypeKind::kNull ? "TEXT" : sql::typeText(field.type);
-    }
-    Result<sql::Plan> plan =
-        sql::compileSql("SET dialect = 'flink'; CREATE TABLE view_rows (" + columns
-                        + ") WITH (connector = 'stdin', format = 'csv');"
-                        + "SELECT 1 FROM view_rows WHERE\n" + condition);
-    if (!plan.ok()) {
-        // The position refers to the statement above, which the user has not seen.
-        return plan.error().withoutPosition().withCode(Errc::kInvalid);
-    }
-    if (plan->stages.size() != 1 || plan->stages[0].inputs.size() != 1
-        || !std::holds_alternative<sql::PassOperator>(plan->stages[0].operation))
+    const std::string text = "SELECT 1 FROM view_rows WHERE\n" + condition;
+    std::vector<sql::planner::Tokens> statements;
+    FS_TRY_STATUS(sql::planner::splitStatements(text, statements));
+    FS_TRY(sql::planner::Syntax select,
+           sql::planner::parseStatement(statements.front(), table.dialect()));
+    FS_TRY(sql::QueryPlan query,
+           sql::compileQuery(std::move(select), {.tables = {{"view_rows", table.view().columns}},
+                                                 .dialect = table.dialect()}));
+    const std::vector<sql::Stage>& stages = query.plan.stages;
+    if (statements.size() != 1 || stages.size() != 1 || stages[0].inputs.size() != 1
+        || !std::holds_alternative<sql::PassOperator>(stages[0].operation) || query.offset != 0
+        || query.limit != sql::QueryPlan().limit)
         return Error{Errc::kInvalid, "this is not a condition on one row: put the query in a view"};
-    return plan;
+    return std::move(query.plan);
 }
 
 }  // namespace
@@ -82,9 +71,11 @@ Result<sql::Plan> planOfCondition(const sql::Output& view, const std::string& co
 Status filterView(ResultTable& table, const std::string& condition)
 {
     FS_CHECK(table.isView());
-    FS_TRY(const sql::Plan plan, planOfCondition(table.view(), condition));
-    const sql::Stage& stage = plan.stages.front();
-    const sql::Fields& fields = plan.sources.at(stage.inputs.front().from).columns;
+    const Result<sql::Plan> plan = planOfCondition(table, condition);
+    // The position refers to a statement that the user has not seen.
+    if (!plan.ok()) return plan.error().withoutPosition().withCode(Errc::kInvalid);
+    const sql::Stage& stage = plan->stages.front();
+    const sql::Fields& fields = plan->sources.at(stage.inputs.front().from).columns;
     const std::vector<std::string>& header = table.header();
     sql::ColumnList places;
     for (const sql::Field& field : fields)

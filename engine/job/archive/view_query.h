@@ -1,6 +1,6 @@
 #pragma once
 // The parts of a query for results that are specific to the views of a pipeline. Conditions and
-// orders use the view's column types and Flink's dialect.
+// orders use the view's column types and its job's dialect.
 #include "engine/job/archive/results.h"
 
 namespace foreshard {

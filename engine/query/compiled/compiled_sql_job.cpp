@@ -59,6 +59,7 @@ public:
             if (!output.materialized || result.stage == 0) continue;
             result.name = output.name;
             result.view = &output;
+            result.dialect = plan_->plan().dialect;
             for (const sql::Field& field : output.columns)
                 result.columns.push_back(field.name);
             results_.push_back(std::move(result));

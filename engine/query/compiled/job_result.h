@@ -9,7 +9,8 @@ namespace foreshard {
 
 namespace sql {
 struct Output;
-}
+enum class SqlDialect : std::uint8_t;
+}  // namespace sql
 
 using ShardStates = std::vector<std::unique_ptr<KeyedState>>;
 
@@ -26,6 +27,7 @@ struct JobResult {
     const KeyedOperator* keyed = nullptr;  // computes the cells of a row that has a fixed part
     const OperatorPlan* top = nullptr;     // set if the rows are ranked
     const sql::Output* view = nullptr;     // set if the columns have SQL types
+    sql::SqlDialect dialect = {};          // of a view
 };
 
 // The rows of one JobResult, with the memory to which they point.
