@@ -57,6 +57,13 @@ class RejectedRows(FailedRowsTest):
                 self.assertEqual(done.stdout, "shop,total\nnorth,20\nsouth,7\n")
                 self.assertIn("skipped 1 row", done.stderr)
 
+    def test_a_limit_that_is_added_later_is_named_as_the_change(self):
+        self.finish("--query", SALES + TOTALS, code=1)
+        job = "--query", SALES + TOTALS, "--max-rejects", 1
+        self.assertIn("max-rejects changes", self.finish(*job, code=2).stderr)
+        self.finish(*job, "--reprocess")
+        self.assertEqual(self.results(), [["shop", "total"], ["north", "20"], ["south", "7"]])
+
     def test_a_job_keeps_skipping_until_its_sql_says_otherwise(self):
         self.finish("--query", "SET on_error = 'skip';" + SALES + TOTALS)
         self.finish("--query", SALES + TOTALS)

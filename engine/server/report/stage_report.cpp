@@ -228,7 +228,7 @@ std::vector<std::string> stageWarnings(const ClusterSnapshot& snapshot)
             warnings.push_back(
                 stageTitle(stage) + " used NULL for " + amountOf(figures.valueErrors, "value")
                 + " that could not be computed; the first: " + printable(figures.firstError)
-                + ": guard the expression with CASE or NULLIF, and run with --reprocess "
+                + ": if that is not intended, correct the query, and run with --reprocess "
                   "(replaces the sinks' rows)");
         }
         if (figures.unmatched > 0) {
