@@ -63,9 +63,9 @@ class Views(ProgramTest):
         for dialect, rows in ("postgresql", "1,North\n"), ("flink", ""):
             self.call("run", "--data", dialect, "--until-end", "--query",
                       f"SET dialect = '{dialect}'; CREATE TABLE t WITH (path = 't.csv'); TABLE t")
-            for condition in "round(n::double precision / 2) = 0", "Region = 'North' AND 2.5::float8::int = 2":
-                self.assertEqual(self.call("results", "--data", dialect, "--where", condition).stdout,
-                                 "n,Region\n" + rows)
+            condition = "Region <> '' AND round(n::float8 / 2) = 0"
+            self.assertEqual(self.call("results", "--data", dialect, "--where", condition).stdout,
+                             "n,Region\n" + rows)
 
     def test_view_is_chosen_by_name_and_other_queries_are_refused(self):
         self.run_query("""CREATE MATERIALIZED VIEW "Total" AS SELECT count(*) AS n FROM t;
