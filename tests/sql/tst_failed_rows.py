@@ -175,6 +175,28 @@ class FailedValues(FailedRowsTest):
         self.put((0, "a", "x"))
         self.assertIn("division by zero", self.finish(*job, code=1).stderr)
 
+    def test_nan_in_a_database_table_is_an_error_until_its_row_changes(self):
+        def row(key, level):
+            return {"id": key, "level": level}
+        steps = [(None, row(1, 1.5), "1.5"), (None, row(2, "NaN"), None),
+                 (row(2, "NaN"), row(2, "Infinity"), None),
+                 (row(2, "Infinity"), row(2, None), "1.5"), (row(1, 1.5), row(1, "NaN"), None),
+                 (row(1, "NaN"), None, "")]
+        for name, key in ("keyed", "PRIMARY KEY"), ("plain", ""):
+            job = f"""CREATE TABLE t (id BIGINT {key}, level DOUBLE PRECISION)
+                WITH (path = '{name}.jsonl', format = 'debezium-json'); SELECT sum(level) FROM t"""
+            for before, after, total in steps:
+                op = "c" if not before else "u" if after else "d"
+                self.append(f"{name}.jsonl",
+                            json.dumps({"op": op, "before": before, "after": after}))
+                code = int(total is None)
+                self.call("run", "--data", name, "--until-end", "--query", job, code=code)
+                done = self.call("results", "--data", name, code=code)
+                if total is None:
+                    self.assertIn("NaN or infinity in table t, in the row (", done.stderr)
+                else:
+                    self.assertEqual(done.stdout.splitlines()[1].strip('"'), total)
+
     def test_a_late_row_is_no_error(self):
         self.append("t.csv", "v,at", "1,2026-03-01 10:00:00", "2,2026-03-01 12:00:00",
                     "4,2026-03-01 10:01:00")

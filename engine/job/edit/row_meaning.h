@@ -4,6 +4,7 @@
 #include "engine/query/pipeline/plan.h"
 
 #include <set>
+#include <span>
 
 namespace foreshard::sql {
 

@@ -3,6 +3,8 @@
 #include "engine/common/wire/little_endian.h"
 #include "engine/query/pipeline/operators/sorted_map.h"
 #include "engine/query/pipeline/packed_row.h"
+#include "engine/query/pipeline/sql_state.h"
+#include "engine/query/pipeline/steps/failed_rows.h"
 
 #include <utility>
 
@@ -15,6 +17,7 @@ constexpr std::uint8_t kDeletedKeysTag = 3;
 
 constexpr unsigned kRowFromSnapshot = 1;
 constexpr unsigned kRowHasSince = 2;
+constexpr unsigned kRowHasNonFinite = 4;
 
 std::int64_t visibleCopies(const TableRow& row)
 {
@@ -38,8 +41,10 @@ Bytes TableRow::encode() const
     for (const std::int64_t number : {copies, at.lsn, at.committedUs, at.emittedUs, table, link})
         appendNumber(out, number);
     appendNumber(out, static_cast<std::uint8_t>((fromSnapshot ? kRowFromSnapshot : 0U)
-                                                | (since != 0 ? kRowHasSince : 0U)));
+                                                | (since != 0 ? kRowHasSince : 0U)
+                                                | (nonFinite != 0 ? kRowHasNonFinite : 0U)));
     if (since != 0) appendNumber(out, since);
+    if (nonFinite != 0) appendNumber(out, nonFinite);
     appendNumber(out, static_cast<std::uint32_t>(missing.size()));
     out.append(missing).append(cells);
     return out;
@@ -55,6 +60,7 @@ TableRow TableRow::decode(BytesView bytes)
     const unsigned flags = in.take<std::uint8_t>();
     row.fromSnapshot = (flags & kRowFromSnapshot) != 0;
     if ((flags & kRowHasSince) != 0) row.since = in.take<std::int64_t>();
+    if ((flags & kRowHasNonFinite) != 0) row.nonFinite = in.take<std::int64_t>();
     row.missing = in.takeBytes(in.take<std::uint32_t>());
     row.cells = in.rest();
     return row;
@@ -159,6 +165,22 @@ void ChangeBucket::emitDifference(const TableRow& before, const TableRow& after)
     emit(after.cells, visibleCopies(after));
 }
 
+void ChangeBucket::reportNonFinite(const ChangeTable& table, const TableRow& row, bool retracts)
+{
+    if (row.nonFinite == 0 || !row.isComplete()) return;
+    FS_CHECK(row.nonFinite > 0 && row.nonFinite <= row.copies);
+    RowBatch one = work_.out.select({});
+    one.columns.pop_back();
+    BytesView packed = row.cells;
+    unpackRow(packed, one.columns);
+    Failure failure = failureOf("NaN or infinity in table " + table.name + ", in the row "
+                                    + failedRowText(one, allColumns(one.columns.size()), 0),
+                                SqlState::kOutOfRange, retracts);
+    failure.slot = slot_;
+    Failures& all = work_.values.failures;
+    all.insert(all.end(), static_cast<std::size_t>(row.nonFinite), failure);
+}
+
 // The word of a deleted key's entry is its number in the queue.
 void ChangeBucket::rememberDeleted(const Bytes& key, std::uint64_t deletedKeysMax)
 {
@@ -180,8 +202,9 @@ void ChangeBucket::rememberDeleted(const Bytes& key, std::uint64_t deletedKeysMa
         work_.state.erase(*entry);
 }
 
-void ChangeBucket::flush(std::uint64_t deletedKeysMax)
+void ChangeBucket::flush(const ChangeTable& table)
 {
+    const std::uint64_t deletedKeysMax = table.key.empty() ? 0 : table.deletedKeysMax;
     const Bytes root = stateKey(kLiveKeysTag);
     SortedMap live(work_.state, root, keyHash(root));
     std::vector<const OpenRow*> deleted;
@@ -189,6 +212,8 @@ void ChangeBucket::flush(std::uint64_t deletedKeysMax)
         origin_ = one.origin;
         const TableRow before = TableRow::decode(EntryStore::bytes(*one.entry));
         emitDifference(before, one.row);
+        reportNonFinite(table, before, true);
+        reportNonFinite(table, one.row, false);
         const bool exists = one.row.copies != 0;
         if (exists != (before.copies != 0)) exists ? live.put(one.key, "") : live.erase(one.key);
         if (!exists && (deletedKeysMax == 0 || one.row.cells.empty())) {

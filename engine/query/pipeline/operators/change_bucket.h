@@ -27,6 +27,8 @@ struct TableRow {
     bool fromSnapshot = false;
     Bytes missing = {};  // as RowChange::unchanged; such a row is not emitted
     Bytes cells = {};    // packed
+    // In a job that fails on errors: the copies that have a NULL in place of NaN or infinity.
+    std::int64_t nonFinite = 0;
 };
 
 // The kinds of small entries that a bucket has besides its rows. The numbers are state tags.
@@ -61,8 +63,8 @@ public:
 
     // Emits a row that makes the edge stop the job or skip the change.
     void emitFault(const std::string& text);
-    // Stores and emits the changed rows. The newest `deletedKeysMax` deleted keys are remembered.
-    void flush(std::uint64_t deletedKeysMax);
+    // Stores and emits the changed rows, and remembers the table's newest deleted keys.
+    void flush(const ChangeTable& table);
 
 private:
     struct OpenRow {
@@ -76,6 +78,8 @@ private:
     Bytes noteKey(BucketNote kind, std::int64_t id) const;
     void emit(BytesView cells, std::int64_t copies);
     void emitDifference(const TableRow& before, const TableRow& after);
+    // Raises or retracts a failure for each copy of the row that has NaN or infinity.
+    void reportNonFinite(const ChangeTable& table, const TableRow& row, bool retracts);
     void rememberDeleted(const Bytes& key, std::uint64_t deletedKeysMax);
 
     StageWork& work_;

@@ -167,6 +167,10 @@ private:
     void checkComplete(const TableRow& row);
     void fault(const std::string& cause);
 
+    bool failsOnNonFinite() const
+    {
+        return change_.nonFinite > 0 && work_.values.tracking != FailureTracking::kOff;
+    }
     // Both halves of a key change have the same LSN.
     std::int64_t link() const { return change_.at.lsn != 0 ? change_.at.lsn : change_.oldKey; }
 
@@ -206,7 +210,7 @@ void BucketChanges::apply(std::size_t row)
 void BucketChanges::finish()
 {
     storeHistory();
-    bucket_.flush(table_.key.empty() ? 0 : table_.deletedKeysMax);
+    bucket_.flush(table_);
 }
 
 bool BucketChanges::selectTable()
@@ -280,7 +284,8 @@ void BucketChanges::applyToRow()
     }
     const std::int64_t lsn = std::max<std::int64_t>(at.lsn, 1);
     if (history_.lowestLsn == 0 || lsn < history_.lowestLsn) history_.lowestLsn = lsn;
-    if (change_.nonFinite > 0) work_.values.errors.add("NaN or infinity in table " + table_.name);
+    if (change_.nonFinite > 0 && !failsOnNonFinite())
+        work_.values.errors.add("NaN or infinity in table " + table_.name);
     if (table_.key.empty()) return count();
     TableRow& stored = bucket_.open(key_);
     const bool reads =
@@ -307,7 +312,7 @@ void BucketChanges::count()
     appendNumber(key_, tableId_);
     TableRow& row = bucket_.open(key_);
     if (change_.kind == ChangeKind::kSnapshotRead && isReplacedBySnapshot(row.at, change_.at))
-        row.copies = 0;
+        row.copies = row.nonFinite = 0;
     const ChangeSpan own{change_.at.lsn, microsOfChange(change_.at), change_.at};
     ChangeSpan span = row.copies == 0 ? own : spanOfRow(row);
     span.include(own);
@@ -317,6 +322,9 @@ void BucketChanges::count()
     row.table = tableId_;
     row.cells = std::move(cells);
     row.copies += change_.kind == ChangeKind::kDelete ? -1 : 1;
+    // A deletion does not say whether its NULL was NaN, so the other copies go first.
+    row.nonFinite = std::min(row.nonFinite + (failsOnNonFinite() ? 1 : 0),
+                             std::max<std::int64_t>(row.copies, 0));
     if (row.copies == 0 && change_.partition != kNullCell) history_.cancelled.add(span);
     if (change_.kind != ChangeKind::kDelete || row.copies >= 0) return;
     ++work_.unmatched;
@@ -329,7 +337,7 @@ void BucketChanges::count()
 
 void BucketChanges::write(TableRow& stored)
 {
-    TableRow row{.copies = 1, .at = change_.at};
+    TableRow row{.copies = 1, .at = change_.at, .nonFinite = failsOnNonFinite() ? 1 : 0};
     packRow(rows_, row_, all_, row.cells);
     if (change_.unchanged.size() == all_.size()) row.missing = change_.unchanged;
     clearIfNoneMissing(row);
