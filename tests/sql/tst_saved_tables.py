@@ -1,4 +1,6 @@
 """Files as people save them give the same rows when declared, inferred or looked up."""
+import csv
+import io
 import shutil
 import unittest
 
@@ -18,6 +20,24 @@ SELECTED = "SELECT t.id, day + 1, round(total * 2, 2) FROM "
 USES = {"declared": DECLARED + SELECTED + "t", "inferred": INFERRED + SELECTED + "t",
         "lookup": DECLARED + "CREATE TABLE ids (id BIGINT) WITH (path = 'ids.csv');" + SELECTED
         + "ids JOIN t FOR SYSTEM_TIME AS OF proctime() ON t.id = ids.id"}
+# By type: a field, and the text of its value in Europe/Berlin. None: the row is rejected.
+FIELDS = {
+    "timestamptz": {"2026-10-25 02:30:00": "2026-10-25 02:30:00+01",
+                    "2026-10-25 00:30:00Z": "2026-10-25 02:30:00+02",
+                    "2026-07-01 23:59:59.9999996-0930": "2026-07-02 11:30:00+02",
+                    "1782892800": "2026-07-01 10:00:00+02",
+                    "2026-07-01 10:00 UTC+2": None, "07/04/2026": None},
+    "timestamp": {"2026-07-01 10:00:00.1234567-05": "2026-07-01 10:00:00.123457"},
+    "date": {"2026-02-28 24:00:00": "2026-02-28", "2026-03-01 23:30-05:00": "2026-03-01"},
+    "time": {"10:00:00.1234567": "10:00:00.123457"},
+    "float8": {"0.0": "0", "0e5": "0", "1e-400": None},
+    "numeric(5, 2)": {"1.005": "1.01"},
+    "int[]": {"{1,Null}": "{1,NULL}", "[1, 2]": "{1,2}", "{1,{2}}": None, "{{1},{2,3}}": None},
+    "text[]": {r"{a\,b,c}": '{"a,b",c}'},
+    "date[]": {"{45293}": None, "[45293]": None},
+    "timestamptz[]": {'{"2026-10-25 02:30"}': '{"2026-10-25 02:30:00+01"}',
+                      '["2026-10-25 02:30"]': '{"2026-10-25 02:30:00+01"}'},
+}
 
 
 class SavedFiles(ProgramTest):
@@ -56,6 +76,32 @@ class SavedFiles(ProgramTest):
             SELECT seen AT TIME ZONE 'Europe/Berlin' FROM t""")
         self.assertEqual([seen[:16] for seen, in self.results()[1:]],
                          ["2026-03-29T01:30", "2026-10-25T01:30"])
+
+    def test_a_field_has_the_value_that_insert_gives_it_or_is_rejected(self):
+        cases = [(i, *case) for i, fields in enumerate(FIELDS.values()) for case in fields.items()]
+        names = [f"c{i}" for i in range(len(FIELDS))]
+        text = io.StringIO()
+        csv.writer(text).writerows([["n", *names]] + [
+            [n, *(field if name == names[i] else "" for name in names)]
+            for n, (i, field, _) in enumerate(cases)])
+        columns = ", ".join(f"{name} {kind}" for name, kind in zip(names, FIELDS))
+        self.run_on(text.getvalue(), f"""SET time_zone = 'Europe/Berlin'; SET on_error = 'skip';
+            CREATE TABLE t (n int, {columns}) WITH (path = 't.csv');
+            SELECT n, coalesce({"::text, ".join(names)}::text) AS v FROM t""", None)
+        values = dict(self.results()[1:])
+        self.assertEqual([(field, values.get(str(n))) for n, (_, field, _) in enumerate(cases)],
+                         [(field, value) for _, field, value in cases])
+
+    def test_an_event_time_in_a_repeated_hour_follows_the_order_of_its_rows(self):
+        times = ["00:59:59.9999996", "02:20:00", "02:50:00", "02:10:00"]
+        self.run_on("ts\n" + "".join(f"2025-10-26 {time}\n" for time in times), """
+            SET time_zone = 'Europe/Berlin';
+            CREATE TABLE t (ts timestamptz, WATERMARK FOR ts AS ts) WITH (path = 't.csv');
+            SELECT min(ts)::text AS first, count(*) FROM tumble(t, ts, interval '1 hour')
+            GROUP BY window_start""")
+        self.assertCountEqual(self.results()[1:], [["2025-10-26 01:00:00+02", "1"],
+                                                   ["2025-10-26 02:20:00+02", "2"],
+                                                   ["2025-10-26 02:10:00+01", "1"]])
 
     def test_day_numbers_of_a_spreadsheet_name_the_option(self):
         self.append("ids.csv", "id", "1")

@@ -150,6 +150,7 @@ SourceTable mergeTables(const SourceTable& stored, const std::vector<const Stage
     for (const StageInput* const input : readers)
         read.merge(columnsReadBy(input->steps, stored));
     SourceTable merged = wanted;
+    merged.readsAsInsert = stored.readsAsInsert;
     merged.columns.clear();
     merged.metadata.clear();
     for (const std::size_t column : read)

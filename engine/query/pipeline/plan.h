@@ -190,6 +190,7 @@ struct SourceTable {
     bool isInferred = false;     // a value that its column's type would change is rejected
     std::uint64_t bytes = 0;     // the size by which joins were planned; 0: none
     bool skipsRejected = false;  // the option on_error = 'skip'
+    bool readsAsInsert = false;  // a text has the value that INSERT gives it, or is rejected
 };
 
 enum class Clock : std::uint8_t {

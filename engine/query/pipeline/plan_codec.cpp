@@ -321,13 +321,13 @@ void transfer(PlanStream& stream, ChangeRules& value)
 void transfer(PlanStream& stream, SourceTable& value)
 {
     auto& [name, options, columns, required, primaryKey, time, envelope, rules, connect,
-           computedTime, metadata, isInferred, bytes, skipsRejected] = value;
+           computedTime, metadata, isInferred, bytes, skipsRejected, readsAsInsert] = value;
     transferAll(stream, name, options, columns, required, primaryKey, time, envelope);
     if (stream.version >= 4) transferAll(stream, rules, connect);
     transferSince6(stream, computedTime || !metadata.empty() || isInferred, computedTime, metadata,
                    isInferred);
     if (stream.version >= 10) transfer(stream, bytes);
-    if (stream.version >= 12) transfer(stream, skipsRejected);
+    if (stream.version >= 12) transferAll(stream, skipsRejected, readsAsInsert);
 }
 
 void transfer(PlanStream& stream, StageInput& value)
@@ -440,7 +440,8 @@ std::string encodePlan(const Plan& plan)
         transfer(stream, copy);
         return stream;
     };
-    if (plan.failsOnErrors()) return encode(12).written;
+    if (plan.failsOnErrors() || std::ranges::any_of(plan.sources, &SourceTable::readsAsInsert))
+        return encode(12).written;
     if (std::ranges::any_of(plan.stages, starJoinOf)) return encode(11).written;
     if (isOptimized(plan)) return encode(10).written;
     PlanStream newest = encode(9);

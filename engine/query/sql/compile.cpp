@@ -1,6 +1,7 @@
 #include "engine/query/sql/compile.h"
 
 #include "engine/common/base/letter_case.h"
+#include "engine/query/pipeline/pushed_sources.h"
 #include "engine/query/sql/binding/bind_expression.h"
 #include "engine/query/sql/binding/bind_statement.h"
 #include "engine/query/sql/dialect.h"
@@ -62,8 +63,12 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
     plan.text = text;
     plan.dialect = catalog.dialect;
     plan.onError = catalog.onError;
-    for (SourceTable& table : plan.sources)
+    for (SourceTable& table : plan.sources) {
         table.skipsRejected = plan.failsOnErrors() && asksToSkipRejected(table.options);
+        // A database or an INSERT has already converted the values of the other tables.
+        table.readsAsInsert =
+            catalog.isPostgres() && table.envelope != Envelope::kDebezium && !isPushed(table);
+    }
     return plan;
 }
 

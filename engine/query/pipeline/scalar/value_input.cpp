@@ -34,12 +34,6 @@ bool isBasicDate(BytesView text)
     return text.size() == kBasicDateBytes && readTime(Bytes(text) + "T0000").has_value();
 }
 
-bool underflows(BytesView text, const Column& column)
-{
-    return column.type.kind == TypeKind::kDouble && column.cells.back() == 0
-           && text.find_first_of("123456789") < text.find_first_of("eE");
-}
-
 InputOutcome fitLastValue(Column& column)
 {
     const DataType type = column.type;
@@ -133,6 +127,12 @@ bool isNumberForTime(BytesView text, DataType type)
            && parseNumber(text).has_value();
 }
 
+bool underflows(BytesView text, const Column& column, std::size_t row)
+{
+    return column.type.kind == TypeKind::kDouble && column.cells[row] == 0
+           && text.find_first_of("123456789") < text.find_first_of("eE");
+}
+
 InputOutcome appendInputValue(Column& column, BytesView text, const TimeZone& zone,
                               ValueContext& context)
 {
@@ -147,7 +147,8 @@ InputOutcome appendInputValue(Column& column, BytesView text, const TimeZone& zo
     } else if (!appendParsedValue(column, text, context)) {
         return std::unexpected(stateOfUnparsed(text, type));
     }
-    if (underflows(text, column)) return std::unexpected(SqlState::kOutOfRange);
+    if (underflows(text, column, column.cells.size() - 1))
+        return std::unexpected(SqlState::kOutOfRange);
     if (type.kind == TypeKind::kJson) return checkInputMembers(column.texts.back(), type, context);
     return fitLastValue(column);
 }

@@ -1,6 +1,6 @@
 #pragma once
 // Converts a text that a client has written to a value of a declared type, as PostgreSQL does in an
-// assignment. INSERT, COPY, HTTP and the casts of the dialect postgresql share it.
+// assignment. INSERT, COPY, HTTP, and the casts and sources of the dialect postgresql share it.
 #include "engine/common/model/job/time_zone.h"
 #include "engine/query/pipeline/scalar/kernel.h"
 
@@ -10,6 +10,8 @@ namespace foreshard::sql {
 
 // Such a value is refused, because its unit is unknown.
 bool isNumberForTime(BytesView text, DataType type);
+// Whether the row is a DOUBLE that has become 0, although its text is another number.
+bool underflows(BytesView text, const Column& column, std::size_t row);
 
 // Appends a value within the limits of the column's type, or says why the text is none. `zone`
 // applies to an instant without an offset. An array may be in PostgreSQL's form or in JSON.

@@ -6,7 +6,9 @@
 #include "engine/query/pipeline/scalar/json/json_view.h"
 #include "engine/query/pipeline/scalar/numeric.h"
 #include "engine/query/pipeline/scalar/stored_text.h"
+#include "engine/query/pipeline/scalar/time_input.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/pipeline/scalar/value_input.h"
 #include "engine/query/pipeline/scalar/value_text.h"
 
 namespace foreshard::sql {
@@ -95,12 +97,31 @@ inline std::optional<std::int64_t> readShortMicros(BytesView text, bool isPlain)
     return micros % 1000;
 }
 
+// A date, a count of seconds or milliseconds, or ISO 8601 with whole microseconds and no offset.
+bool isUsualTimeText(BytesView text, DataType type)
+{
+    constexpr std::size_t kDateBytes = 10;
+    constexpr std::size_t kMillisDigits = 13;
+    constexpr std::size_t kSecondsEnd = 19;
+    constexpr std::size_t kMicrosEnd = 26;
+    if (type.kind != TypeKind::kTimestamp)
+        return type.kind == TypeKind::kDate && text.size() == kDateBytes;
+    const auto isInNumber = [](char c) { return c == '.' || (c >= '0' && c <= '9'); };
+    if (text.size() == kDateBytes || text.size() == kMillisDigits) return true;
+    if (text.ends_with('Z')) text.remove_suffix(1);
+    return text.size() >= kSecondsEnd && text.size() <= kMicrosEnd && text[13] == ':'
+           && text[16] == ':' && std::ranges::all_of(text.substr(kSecondsEnd), isInNumber);
+}
+
 }  // namespace
 
-Result<CellReader> CellReader::of(Dialect dialect)
+Result<CellReader> CellReader::of(Dialect dialect, bool readsAsInsert)
 {
     CellReader reader;
     FS_TRY(reader.forms_, FieldForms::of(dialect));
+    FS_TRY(reader.zone_, TimeZone::named(dialect.timeZone));
+    reader.readsAsInsert_ = readsAsInsert;
+    reader.readsTimesAsInsert_ = readsAsInsert && dialect.timeFormats.empty();
     dialect.timeZone.clear();
     FS_TRY(reader.dateForms_, FieldForms::of(dialect));
     return reader;
@@ -159,6 +180,68 @@ bool CellReader::append(BytesView text, ByteArena& arena, Column& out) const
     return isValid;
 }
 
+bool CellReader::needsFit(DataType type) const
+{
+    return type.modifier != 0 || (readsTimesAsInsert_ && isDateOrTime(type))
+           || (readsAsInsert_ && type.kind == TypeKind::kDouble);
+}
+
+bool CellReader::fit(Column& column, std::size_t row, BytesView written, bool isEventTime) const
+{
+    if (readsAsInsert_ && underflows(written, column, row)) {
+        column.cells[row] = kNullCell;
+        return false;
+    }
+    if (!readsTimesAsInsert_ || !isDateOrTime(column.type) || column.isNullAt(row)
+        || !mayDifferFromInput(written, column.cells[row], column.type))
+        return fitWrittenValue(column, row, written, isEventTime);
+    const std::optional<std::int64_t> cell =
+        inputTime(trimmed(written), column.cells[row], column.type, isEventTime);
+    column.cells[row] = cell.value_or(kNullCell);
+    return cell && fitWrittenValue(column, row, {});
+}
+
+bool CellReader::mayDifferFromInput(BytesView written, std::int64_t cell, DataType type) const
+{
+    return !isUsualTimeText(written, type)
+           || (!formsOf(type).hasPlainTimes() && zone_.repeatsAfter(millisOfCell(cell, type)) != 0);
+}
+
+// `cell` is the source's own reading. Nothing: the text has two meanings, as UTC+2 has, which is
+// east of UTC for most programs and west of it for PostgreSQL.
+std::optional<std::int64_t> CellReader::inputTime(BytesView written, std::int64_t cell,
+                                                  DataType type, bool isEventTime) const
+{
+    const std::optional<std::int64_t> input = timeOfInput(written, type, zone_);
+    // Such as infinity, or a decoded value of a registry's format.
+    if (!input) return cell;
+    const bool ignoresOffset = type.kind != TypeKind::kTimestamp || type.form == TypeForm::kLocal;
+    if (ignoresOffset && !isEventTime) return input;
+    const std::int64_t ms = millisOfCell(cell, type);
+    const std::int64_t shiftMs = millisOfCell(*input, type) - ms;
+    // A rounded seventh digit may carry into the milliseconds.
+    if (shiftMs == 0 || shiftMs == 1) return input;
+    if (const std::int64_t restMs = shiftMs - zone_.repeatsAfter(ms); restMs != 0 && restMs != 1)
+        return std::nullopt;
+    // The order of the rows has already placed an event time in the repeated hour.
+    return isEventTime ? cell : input;
+}
+
+bool CellReader::isInputArray(BytesView text, DataType type) const
+{
+    return type.isTypedArray() && text.starts_with('{')
+           && (isDateOrTime(innermostOf(type)) ? readsTimesAsInsert_ : readsAsInsert_);
+}
+
+bool CellReader::readInputArray(BytesView text, DataType type, Bytes& out) const
+{
+    ValueContext context;
+    Column one{type};
+    if (!appendInputValue(one, text, zone_, context)) return false;
+    out += one.texts[0];
+    return true;
+}
+
 const FieldForms& CellReader::formsOf(DataType type) const
 {
     return type.kind == TypeKind::kDate || type.form == TypeForm::kLocal ? dateForms_ : forms_;
@@ -176,22 +259,25 @@ void CellReader::addMicros(const TextColumn& texts, Column& out) const
 }
 
 // Times and bytes are written as in the source's other columns.
-void CellReader::readArray(BytesView text, DataType type, bool isJson, Bytes& out) const
+bool CellReader::readArray(BytesView text, DataType type, bool isJson, Bytes& out) const
 {
     const DataType of = innermostOf(type);
     const bool isTime = of.kind == TypeKind::kTimestamp || of.kind == TypeKind::kDate;
+    bool hasValidCounts = true;
     rewriteElements(out, text, type, [&](BytesView element) {
         const bool hasOwnForm = element.starts_with('"') && (isTime || of.kind == TypeKind::kBytes);
-        if (!hasOwnForm && !isReal(of)) return appendStoredElement(out, element, of);
+        const bool isCount = readsAsInsert_ && isNumberForTime(element, of);
+        if (!hasOwnForm && !isCount && !isReal(of)) return appendStoredElement(out, element, of);
         ValueContext context;
         Column one{of};
         const BytesView written = json::textOf(element, context);
         bool isValid = of.isText() ? readTexts({written}, isJson, context.texts, one).empty()
                                    : append(written, context.texts, one);
-        if (isValid && of.modifier != 0 && !one.isNullAt(0))
-            isValid = fitWrittenValue(one, 0, written);
+        if (isValid && needsFit(of) && !one.isNullAt(0)) isValid = fit(one, 0, written);
+        hasValidCounts = hasValidCounts && (isValid || !isCount);
         isValid ? json::appendValue(out, Operand::of(one), 0) : void(out += element);
     });
+    return hasValidCounts;
 }
 
 std::vector<std::size_t> CellReader::readTexts(const TextColumn& texts, bool isJson,
@@ -205,10 +291,8 @@ std::vector<std::size_t> CellReader::readTexts(const TextColumn& texts, bool isJ
             stored = bytes.value_or("");
             return bytes.has_value();
         }
-        if (type.isTypedArray()) {
-            readArray(text, type, isJson, stored);
-            return true;
-        }
+        if (!isJson && isInputArray(text, type)) return readInputArray(text, type, stored);
+        if (type.isTypedArray()) return readArray(text, type, isJson, stored);
         if (type.kind != TypeKind::kNumeric) return appendStoredText(stored, text, type);
         if (!forms_.hasPlainNumbers())
             return appendStoredText(stored, forms_.plainNumber(text, arena).value_or(""), type);

@@ -6,6 +6,7 @@
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/scalar/evaluator.h"
 #include "engine/query/pipeline/steps/cell_reader.h"
+#include "engine/query/pipeline/steps/source_rows.h"
 
 #include <algorithm>
 
@@ -25,13 +26,15 @@ void renumberColumns(Scalar& value, ColumnList& used)
 
 class TableTimes final : public ComputedTime {
 public:
-    Status compile(const SourceTable& table, const TableFields& fields, const Dialect& dialect)
+    Status compile(const SourceTable& table, const TableFields& fields, const Dialect& dialect,
+                   bool readsAsInsert)
     {
         Scalar time = *table.time;
         ColumnList used;
         renumberColumns(time, used);
         FS_TRY(time_, Evaluator::compile(time));
-        FS_TRY(cells_, CellReader::of(dialect));
+        FS_TRY(cells_, CellReader::of(dialect, readsAsInsert));
+        fitsValues_ = readsAsInsert;
         isRequired_ = table.envelope == Envelope::kNone;
         for (const std::size_t i : used) {
             columns_.push_back(table.columns[i]);
@@ -65,6 +68,7 @@ public:
                     text = scan.read(text) && scan.at(0).isPlain() ? values.keep(scan.at(0).text)
                                                                    : kNullText;
                 cells_.append(text, values.texts, rows.columns[i]);
+                if (fitsValues_) cells_.fit(rows.columns[i], row, text);
             }
         }
         Column times = time_.evaluate(rows, values);
@@ -100,6 +104,7 @@ private:
     std::vector<std::size_t> fields_;
     Evaluator time_;
     CellReader cells_;
+    bool fitsValues_ = false;  // the time is computed from exactly the values of its row
     bool isRequired_ = true;
 };
 
@@ -146,7 +151,8 @@ Result<std::shared_ptr<const ComputedTime>> ComputedTime::of(const StreamSchema&
         return {std::make_shared<sql::HeartbeatTimes>(field - fields->names.begin())};
     }
     const auto times = std::make_shared<sql::TableTimes>();
-    FS_TRY_STATUS(times->compile(plan->sources[source], *fields, dialect));
+    FS_TRY_STATUS(times->compile(plan->sources[source], *fields, dialect,
+                                 sql::readsTextsAsInsert(*plan, schema, source)));
     if (times->fields().empty() || std::ranges::max(times->fields()) >= fields->names.size())
         return damaged;
     return {times};

@@ -182,10 +182,14 @@ std::vector<std::size_t> SourceRows::Tables::Table::readColumn(std::size_t i, Te
     const DataType type = column.type;
     std::vector<std::size_t> invalid;
     if (type.form == TypeForm::kArray && !isJson())
-        for (BytesView& text : from)
+        for (BytesView& text : from) {
+            if (cells.isInputArray(text, type)) continue;
             if (const auto array = json::arrayOfLiteral(text)) text = block.arena.store(*array);
+        }
     if (type.kind == TypeKind::kJson && (!isJson() || envelope != Envelope::kNone))
         invalid = checkJsonTexts(from);
+    if (!isJson())
+        std::erase_if(invalid, [&](auto row) { return cells.isInputArray(from[row], type); });
     if (!type.isText())
         invalid = cells.read(from, block.records, texts.records, timeColumn == i, column);
     else if (!isStoredAsWritten(type))
@@ -201,12 +205,12 @@ std::vector<std::size_t> SourceRows::Tables::Table::readColumn(std::size_t i, Te
     if (acceptsNonFinite || (isDecoded && type.isNumber()))
         texts.nonFinite += readNonFiniteValues(from, invalid, column);
     if (isDecoded) readDecodedValues(from, invalid, column, block.arena);
-    if (type.modifier == 0) return invalid;
+    if (!cells.needsFit(type)) return invalid;
     if (isStoredAsWritten(type)) column.texts = from;
     // A database has checked its own types, which may have been widened since.
     for (std::size_t row = 0; envelope != Envelope::kDebezium && row < from.size(); ++row) {
         if (rules && isPlaceholder(from[row], rules->placeholders)) continue;
-        if (!fitWrittenValue(column, row, from[row], timeColumn == i)) invalid.push_back(row);
+        if (!cells.fit(column, row, from[row], timeColumn == i)) invalid.push_back(row);
     }
     return invalid;
 }
@@ -301,6 +305,12 @@ std::vector<std::string> sourceFields(const Plan& plan)
     return fields;
 }
 
+bool readsTextsAsInsert(const Plan& plan, const StreamSchema& schema, std::size_t source)
+{
+    return plan.sources.at(source).readsAsInsert && !usesSchemaRegistry(sourceText(schema, source))
+           && !std::ranges::contains(columnarSources(schema), source);
+}
+
 Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema)
 {
     if (plan.sources.size() != std::max<std::size_t>(1, schema.sources.size())
@@ -323,7 +333,7 @@ Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema
         table.acceptsNonFinite = plan.dialect == SqlDialect::kPostgres;
         table.hasRegistry = usesSchemaRegistry(sourceText(schema, i));
         FS_TRY(table.dialect, dialectOf(schema, i));
-        FS_TRY(table.cells, CellReader::of(table.dialect));
+        FS_TRY(table.cells, CellReader::of(table.dialect, readsTextsAsInsert(plan, schema, i)));
         if (table.envelope == Envelope::kDebezium && !table.isJson())
             return Error{Errc::kInvalid, "table " + table.name
                                              + " cannot be read: Debezium events are nested: use "

@@ -12,6 +12,8 @@ namespace foreshard::sql {
 
 // The fields that the parsers must extract as texts, in the form of format/table_fields.h.
 std::vector<std::string> sourceFields(const Plan& plan);
+// SourceTable::readsAsInsert, unless the source has typed values instead of texts.
+bool readsTextsAsInsert(const Plan& plan, const StreamSchema& schema, std::size_t source);
 
 class SourceRows {
 public:

@@ -121,7 +121,7 @@ std::string encodedStages(Plan plan)
 {
     // The same statements get these from a newer compiler. isSameQuery() compares what options set.
     for (SourceTable& table : plan.sources) {
-        table.readsConnectJson = table.isInferred = false;
+        table.readsConnectJson = table.isInferred = table.readsAsInsert = false;
         if (table.envelope == Envelope::kUpsert) table.rules.reset();
         if (table.rules) table.rules->hasClock = false;
     }
