@@ -82,11 +82,13 @@ class AnyDatabase:
             self.assert_rows("a|2|new")
 
     def test_long_decimals_keep_their_digits(self):
-        numbers = ["1234567890123456.78", "0.123456789012345678", "1.5" + "0" * 24 + "1"]
+        numbers = ["1234567890123456.78", "0.123456789012345678", "1.5" + "0" * 24 + "1",
+                   "12345678.12345678", "-0.12345678901234567891"]
         self.run_job(f"""SELECT {numbers[0]}::numeric(18, 2) AS a,
-            {numbers[1]}::numeric(38, 18) AS b, {numbers[2]}::numeric AS c FROM t WHERE v = 2""")
+            {numbers[1]}::numeric(38, 18) AS b, {numbers[2]}::numeric AS c,
+            {numbers[3]}::numeric AS d, {numbers[4]}::numeric AS e FROM t WHERE v = 2""")
         self.assert_rows("|".join(numbers),
-                         of="CAST(a AS text), CAST(b AS text), CAST(c AS text) FROM o")
+                         of=", ".join(f"CAST({name} AS text)" for name in "abcde") + " FROM o")
 
     def test_a_created_table_of_a_flag_job_gets_another_primary_key(self):
         self.finish(*FLAGS, "--agg", "count", "--sink", self.sink)

@@ -370,7 +370,6 @@ SqlTable pipelineTable(const OperatorLayout& rows, const std::string& name, bool
     for (const OutputColumn& column : rows.columns) {
         const bool primary = column.primary && !log;
         table.columns.push_back({column.name, Origin::kCell, column.type, column.place, primary});
-        table.columns.back().hasFixedScale = column.scale != UINT8_MAX;
         if (primary && (column.type == CellType::kText || column.type == CellType::kJson))
             table.wholeKeys.push_back(
                 {"_whole_" + column.name, Origin::kWholeKey, CellType::kText, column.place});
@@ -414,7 +413,6 @@ SqlValue pipelineValue(const SqlTable::Column& column, const Cell& cell)
 bool exceedsReal(const SqlTable::Column& column, const Cell& cell)
 {
     constexpr std::int64_t kRealEnd = 1'000'000'000'000'000;
-    constexpr std::size_t kQuotientDigitsMax = 20;
     const auto* const exact = std::get_if<ExactNumber>(&cell);
     const auto* const number = std::get_if<LongNumber>(&cell);
     if (number != nullptr && (column.primary || number->text.find('.') > DBL_DIG + 1)) return true;
@@ -424,9 +422,7 @@ bool exceedsReal(const SqlTable::Column& column, const Cell& cell)
     std::string digits = csvCell(cell);
     std::erase(digits, '.');
     digits.erase(0, digits.find_first_of("123456789"));
-    // A quotient is not exact anyway, and is more useful as a number.
-    return digits.find_last_not_of('0') + 1
-           > (column.hasFixedScale || exact != nullptr ? DBL_DIG : kQuotientDigitsMax);
+    return digits.find_last_not_of('0') + 1 > DBL_DIG;
 }
 
 std::vector<SqlValue> pipelineValues(const SqlTable& table, const RowChange& change)

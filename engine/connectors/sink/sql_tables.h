@@ -79,7 +79,6 @@ struct SqlTable {
         std::size_t place = 0;  // of the part or cell
         bool primary = false;
         SqlColumnType stored = {};
-        bool hasFixedScale = false;  // of a decimal; a quotient has none
     };
     // The table in the database; see bindTable().
     struct Target {
