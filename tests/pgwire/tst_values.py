@@ -173,6 +173,11 @@ class Values(CatalogTest):
         self.rows("CREATE TABLE taps (at timestamptz, j jsonb, WATERMARK FOR at AS at)")
         self.assert_fails("23502", "INSERT INTO taps (j) VALUES ('1')")
         self.assert_fails("22P02", "INSERT INTO taps VALUES (now(), 'null')")
+        self.assertIn("in the future", self.assert_fails(
+            "22003", "INSERT INTO taps VALUES (now(), '1'), (now() + interval '25 hours', '2')"))
+        self.assertEqual(self.outcome(self.db, "COPY taps FROM STDIN", b"9026-03-01\t3\n"), "22")
+        self.rows("INSERT INTO taps VALUES (now() + interval '23 hours', '4')")
+        self.assertEqual(self.rows("SELECT j FROM taps"), [(4,)])
 
         self.on_both("""CREATE TABLE sales (n int, at timestamptz DEFAULT '2026-03-02 00:00');
             CREATE VIEW campaign AS SELECT n, '2026-03-02' AS label, at::date >= '2026-03-02' AS d

@@ -1,8 +1,11 @@
 #include "engine/server/catalog/row_builder.h"
 
 #include "engine/common/base/letter_case.h"
+#include "engine/common/model/job/event_time.h"
 #include "engine/query/pipeline/packed_row.h"
 #include "engine/query/pipeline/scalar/value_input.h"
+
+#include <chrono>
 
 namespace foreshard::catalog {
 namespace {
@@ -52,10 +55,13 @@ Result<RowBuilder> RowBuilder::of(const CatalogObject& table,
     for (const std::size_t column : builder.codec_.table().primaryKey)
         builder.columns_[column].isRequired = true;
     // Jobs reject a row without its event time, unless it is a change of a key.
-    for (ColumnDefinition& column : builder.columns_)
-        if (!builder.codec_.hasKey() && sameName(column.name.text, list.eventTime)
-            && !restoresBackup(scope))
-            column.isRequired = true;
+    for (std::size_t i = 0; i < builder.columns_.size(); ++i) {
+        if (builder.codec_.hasKey() || !sameName(builder.columns_[i].name.text, list.eventTime)
+            || restoresBackup(scope))
+            continue;
+        builder.columns_[i].isRequired = true;
+        builder.eventTime_ = i;
+    }
     for (ColumnDefinition& column : builder.columns_)
         for (Tokens* const stored : {&column.type, &column.initial})
             for (Token& token : *stored)
@@ -257,9 +263,28 @@ Result<Bytes> RowBuilder::rowOf(const std::vector<Bytes>& cells) const
                                   Error{Errc::kInvalid, "column \"" + columns_[column].name.text
                                                             + "\" cannot be NULL"}
                                       .withAdvice("give it a value"));
+        if (column == eventTime_) FS_TRY_STATUS(checkEventTime(column, cells[column]));
         row += cells[column];
     }
     return row;
+}
+
+// Jobs reject such a time, because it would close their windows early. See time_check.h.
+Status RowBuilder::checkEventTime(std::size_t column, BytesView cell) const
+{
+    const auto& [name, type] = codec_.table().columns[column];
+    if (type.kind != sql::TypeKind::kTimestamp && type.kind != sql::TypeKind::kDate) return {};
+    sql::Column time{type};
+    sql::unpackRow(cell, {&time, 1});
+    const std::int64_t nowMs =
+        std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds(1);
+    if (sql::millisOfCell(time.cells[0], type) <= nowMs + kDayMs) return {};
+    return sql::withState(
+        SqlState::kOutOfRange,
+        Error{Errc::kInvalid, "column \"" + name
+                                  + "\" cannot be more than a day in the future: it is the event "
+                                    "time, so all earlier windows would close"}
+            .withAdvice("correct the time, or use a table without WATERMARK"));
 }
 
 Result<RowEdits> RowBuilder::take()

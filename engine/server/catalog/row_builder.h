@@ -1,6 +1,6 @@
 #pragma once
 // RowBuilder makes the packed rows of a table without a connector from what a statement gives:
-// literals, expressions, input or a query. It fills in defaults, and checks types and NOT NULL.
+// literals, expressions, input or a query. It fills in defaults, and checks what jobs require.
 #include "engine/server/catalog/statement_scope.h"
 
 namespace foreshard::catalog {
@@ -46,6 +46,7 @@ private:
     Status checkCount(std::size_t values, const Token& at) const;
     std::optional<Result<Bytes>> cellOfLiteral(std::size_t column, const Tokens& value) const;
     Result<Bytes> cellOfText(std::size_t column, BytesView text) const;
+    Status checkEventTime(std::size_t column, BytesView cell) const;
     Status endRow();
     Status evaluate();
 
@@ -55,6 +56,7 @@ private:
     std::vector<ColumnDefinition> columns_;
     sql::ColumnList given_;
     bool isListed_ = false;
+    std::optional<std::size_t> eventTime_;  // if jobs reject a row for its time
     std::vector<Bytes> defaults_;           // by column; empty: not known, or new for each row
     std::vector<std::vector<Bytes>> open_;  // an empty cell awaits its expression or default
     std::vector<Expression> expressions_;
