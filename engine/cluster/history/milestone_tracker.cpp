@@ -8,7 +8,7 @@
 namespace foreshard {
 namespace {
 
-constexpr std::size_t kCauseBytesMax = 160;
+constexpr std::size_t kCauseBytesMax = 600;  // the remedy comes last, often after long paths
 constexpr WallMillis kVersionKnownWithinMs = 3000;
 
 template <class T>

@@ -135,10 +135,11 @@ private Q_SLOTS:
     {
         RecordedRig rig;
         ScriptedMachine& machine = rig.machines.at('d');
-        machine.end(machine.running.begin()->first, "out of memory");
+        const std::string cause = std::string(400, 'a') + ".csv is a copy: move it";
+        machine.end(machine.running.begin()->first, cause);
         rig.world.runFor(3s);
         const Milestone failure = rig.all(MilestoneKind::kWorkerFailure).at(0);
-        QCOMPARE(failure.detail, std::string("out of memory"));
+        QCOMPARE(failure.detail, cause);
         QVERIFY(failure.endedMs > failure.wallMs);
     }
 
