@@ -5,8 +5,8 @@ import unittest
 from counting import CountingTest
 from program import rows_of
 
-FORMULAS = ["=1+1", "@SUM(A1,A2)", "+1+1", "-A1", "-inf", "\tx", "-2+3"]
-HARMLESS = ["-5", "+1.5e3", "-.5", "a=b", "-", "-1 days +02:00:00"]
+FORMULAS = ["=1+1", "@SUM(A1,A2)", "+1+1", "-A1", "-inf", "\tx", "-2+3", "  =A1"]
+HARMLESS = ["-5", "+1.5e3", "-.5", "a=b", "-", " -5", "-1 days +02:00:00"]
 
 
 class SinkText(CountingTest):

@@ -22,6 +22,9 @@ inline bool looksLikeInterval(std::string_view text)
 // A signed number such as -5 or +1.5e3, a negative interval and a lone sign are not formulas.
 inline bool startsFormula(std::string_view cell)
 {
+    // An import may trim the cell.
+    while (cell.starts_with(' '))
+        cell.remove_prefix(1);
     if (cell.empty()) return false;
     const char first = cell.front();
     if (first == '=' || first == '@' || first == '\t' || first == '\r' || first == '\n')
