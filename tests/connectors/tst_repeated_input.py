@@ -6,6 +6,7 @@ import time
 import unittest
 
 from counting import CountingTest, rows
+from walkthrough import stop_clusters
 
 TABLE = "CREATE TABLE t (k TEXT, v INT, unused INT) WITH (path = 'in/*'{}, format = 'csv');"
 SUMS = "SELECT k, sum(v) FROM t GROUP BY k"
@@ -79,6 +80,40 @@ class Copies(CountingTest):
                          "in/second.*'v' not found.*union_by_name")
         self.finish("--query", TABLE.format(", union_by_name = 'true'") + SUMS)
         self.assertEqual(self.results()[1:], [["a", "1"], ["b", ""]])
+
+
+class Edits(CountingTest):
+    def test_no_other_partition_reads_a_file_again_whose_header_was_edited(self):
+        self.addCleanup(stop_clusters, self)
+        names = [f"in/part{letter}" for letter in "abcdef"]
+        for name in names:
+            self.write(name, "k,v\n" + rows(name, 2))
+        self.write("job.sql", TABLE.format("").replace(", unused INT", "")
+                   + "CREATE MATERIALIZED VIEW copied AS SELECT * FROM t")
+        self.call("start", "--data", "c", "--sql", "job.sql", "--machines", 1, "--partitions", 3)
+
+        def read_rows():
+            return self.call("results", "--data", "c", code=None).stdout.split()[1:]
+        self.wait_for(lambda: len(read_rows()) == 12)
+        for name in names:
+            self.write(name, "K", "r+b")
+        self.wait_for(lambda: "was edited" in self.call("status", "--data", "c", code=None).stdout)
+
+        for name in names:
+            self.write(name, "k", "r+b")
+            self.write(name, f"last{name},1\n", "ab")
+        found = self.wait_for(lambda: str(now := read_rows()).count("last") == 6 and now)
+        self.assertEqual((len(found), len(set(found))), (18, 18))
+
+    def test_an_edit_beyond_256_mib_is_noticed(self):
+        self.write("in", "k,v,note\n")
+        for _ in range(27):
+            self.write("in", f"a,1,{'x' * 99_995}\n" * 100, "ab")
+        self.count("csv:in")
+        with open(self.folder / "in", "r+b") as file:
+            file.seek(-1_000_000, os.SEEK_END)
+            file.write(b"b")
+        self.assertIn("has changed since it was read", self.count("csv:in", code=5).stderr)
 
 
 class LastRow(CountingTest):

@@ -85,6 +85,7 @@ enum class Mutant : std::uint8_t {
     kTakeUnfinishedWrite,       // a reader of a pushed table takes the rows of a crashed writer
     kCommitTablesApart,         // a transaction commits each of its pushed tables separately
     kReadTablesApart,           // a job reads its pushed tables up to different commits
+    kReadCopiedFile,            // a copy of a file that was read counts again
 };
 
 struct MutantName {
@@ -161,8 +162,9 @@ inline constexpr std::array<MutantName, 13> kRaftMutantNames{{
     {Mutant::kRaftStandsUntried, "raft-stands-untried"},
 }};
 
-// In the PostgreSQL source: chosen with FORESHARD_MUTANT=NAME, and found by its random migrations.
-inline constexpr std::array<MutantName, 2> kSourceMutantNames{{
+// In sources: chosen with FORESHARD_MUTANT=NAME, and found by the source's tests.
+inline constexpr std::array<MutantName, 3> kSourceMutantNames{{
+    {Mutant::kReadCopiedFile, "read-copied-file"},
     {Mutant::kTrustHistory, "trust-history"},
     {Mutant::kTrustNewPartition, "trust-new-partition"},
 }};

@@ -1,5 +1,6 @@
 #include "engine/connectors/source/files/file_census.h"
 
+#include "engine/common/base/mutant.h"
 #include "engine/connectors/format/utf8.h"
 #include "engine/connectors/source/table_formats.h"
 
@@ -385,7 +386,7 @@ bool FileCensus::repeatsReadFile(const FileMark& fresh)
         outcome_.edited = {edited, file.size};
         return true;
     }
-    if (rules_.allowsCopies) return false;
+    if (rules_.allowsCopies || mutant(Mutant::kReadCopiedFile)) return false;
     if (!copies_) copies_.emplace(shelf_, ledger_, rules_.follow);
     const Result<std::optional<std::string>> original = copies_->originalOf(fresh);
     if (original.ok() && !*original) return false;
