@@ -63,8 +63,12 @@ Result<Plan> planStatements(const std::string& text, const CompileOptions& optio
     plan.text = text;
     plan.dialect = catalog.dialect;
     plan.onError = catalog.onError;
-    for (SourceTable& table : plan.sources)
+    for (SourceTable& table : plan.sources) {
         table.skipsRejected = plan.failsOnErrors() && asksToSkipRejected(table.options);
+        // A database or an INSERT has already converted the values of the other tables.
+        table.readsAsInsert =
+            catalog.isPostgres() && table.envelope != Envelope::kDebezium && !isPushed(table);
+    }
     // Partitions commit separately, which would divide a client's transaction.
     if (std::ranges::any_of(plan.sources, isPushed))
         for (Output& output : plan.outputs)
