@@ -256,6 +256,12 @@ class Sqlite(AnyDatabase, SinkTest):
         self.run_job(SUMS)
         self.assert_rows("a|4", "b|1")
 
+    def test_a_quotient_is_a_number(self):
+        self.append("in.csv", "a,2")
+        self.run_job("SELECT k, avg(v) * 2 AS a, sum(v) / 3 AS b, variance(v) AS c FROM t "
+                     "WHERE k = 'a' GROUP BY k")
+        self.assert_rows("real|real|real", of="typeof(a), typeof(b), typeof(c) FROM o")
+
 
 class PostgreSql(AnyDatabase, SinkTest):
     ignore_deletions = "CREATE RULE keep AS ON DELETE TO o DO INSTEAD NOTHING"

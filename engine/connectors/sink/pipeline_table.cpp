@@ -370,6 +370,7 @@ SqlTable pipelineTable(const OperatorLayout& rows, const std::string& name, bool
     for (const OutputColumn& column : rows.columns) {
         const bool primary = column.primary && !log;
         table.columns.push_back({column.name, Origin::kCell, column.type, column.place, primary});
+        table.columns.back().isQuotient = column.isQuotient;
         if (primary && (column.type == CellType::kText || column.type == CellType::kJson))
             table.wholeKeys.push_back(
                 {"_whole_" + column.name, Origin::kWholeKey, CellType::kText, column.place});
@@ -416,6 +417,8 @@ bool exceedsReal(const SqlTable::Column& column, const Cell& cell)
     const auto* const exact = std::get_if<ExactNumber>(&cell);
     const auto* const number = std::get_if<LongNumber>(&cell);
     if (number != nullptr && (column.primary || number->text.find('.') > DBL_DIG + 1)) return true;
+    // SQLite would compare and sort a BLOB wrongly, and a quotient is not exact anyway.
+    if (column.isQuotient && !column.primary) return false;
     if (number == nullptr
         && (exact == nullptr || exact->scale == 0 || std::abs(exact->digits) < kRealEnd))
         return false;

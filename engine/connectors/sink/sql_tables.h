@@ -79,6 +79,7 @@ struct SqlTable {
         std::size_t place = 0;  // of the part or cell
         bool primary = false;
         SqlColumnType stored = {};
+        bool isQuotient = false;  // see OutputColumn
     };
     // The table in the database; see bindTable().
     struct Target {

@@ -16,6 +16,7 @@
 #include "engine/query/pipeline/stage/view_rows.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/output_rows.h"
+#include "engine/query/pipeline/table/quotient_columns.h"
 #include "engine/query/pipeline/table/sql_words.h"
 #include "engine/query/state/state_spill.h"
 
@@ -177,12 +178,16 @@ public:
 
     Result<SinkOutput> sinkOutput(const std::string& name) const override
     {
-        if (const std::uint32_t stage = stageOfOutput(plan_->plan(), name); stage > 0)
-            return SinkOutput{
-                sql::layoutOfOutput(*plan_->compiled(stage).output(), plan_->plan().dialect),
-                stage};
-        return Error{Errc::kInvalid, "the stored job has no output " + name
-                                         + ": use --reprocess (replaces the sinks' rows)"};
+        const sql::Plan& plan = plan_->plan();
+        const std::uint32_t stage = stageOfOutput(plan, name);
+        if (stage == 0)
+            return Error{Errc::kInvalid, "the stored job has no output " + name
+                                             + ": use --reprocess (replaces the sinks' rows)"};
+        OutputLayout layout = sql::layoutOfOutput(*plan_->compiled(stage).output(), plan.dialect);
+        const std::vector<bool> quotients = sql::quotientColumns(plan, stage - 1);
+        for (std::size_t i = 0; i < quotients.size(); ++i)
+            layout.operators.front().columns.at(i).isQuotient = quotients[i];
+        return SinkOutput{std::move(layout), stage};
     }
 
     Result<PackedOutput> resultsForSink(KeyedState& state, std::uint32_t stage,

@@ -61,6 +61,7 @@ struct OutputColumn {
     // Of a kJson that a sink may store with its types: the members of a row, or the unnamed element
     // of an array. Not packed either.
     std::vector<OutputColumn> parts = {};
+    bool isQuotient = false;  // of a kDecimal whose last digits are rounded; not packed
 };
 
 struct OperatorLayout {
