@@ -1,6 +1,7 @@
 #pragma once
-// Keeps jobs out of the folders of clusters, which hold keys and passwords. A folder is recognised
-// by its files, so every process knows those of all clusters on the computer.
+// Keeps jobs out of the folders of clusters, which hold keys and passwords, and out of backups and
+// checkpoint repositories, which hold other jobs' rows. A folder is recognised by its files, so
+// every process knows those of all clusters on the computer.
 #include "engine/common/base/result.h"
 
 #include <string>

@@ -91,12 +91,14 @@ public:
     }
 
 private:
-    // The files of a set are usually in one folder, which is checked once.
+    // The files of a set are usually in one folder, which is checked once. Of a backup's files,
+    // only the scripts are private.
     Status checkLocation(const std::string& path)
     {
         std::error_code unknown;
         const fs::path real = fs::canonical(path, unknown);
-        if (unknown || real.parent_path() == allowedFolder_) return {};
+        if (unknown || (real.parent_path() == allowedFolder_ && real.extension() != ".sql"))
+            return {};
         FS_TRY_STATUS(refuseClusterFolder(path));
         allowedFolder_ = real.parent_path();
         return {};
