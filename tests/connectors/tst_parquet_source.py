@@ -384,6 +384,28 @@ class ParquetSource(ProgramTest):
         self.assertEqual(engine.wait(), 0)
         self.assert_counted(2060)
 
+    def test_a_restore_keeps_a_table_whose_input_s3_has_lost(self):
+        lake = Lake(self)
+        self.append("job.sql", f"""CREATE TABLE t WITH (path = 's3://bucket/in', {lake.options});
+            CREATE TABLE o WITH (connector = 'sqlite', path = 'out.db');
+            CREATE MATERIALIZED VIEW v AS SELECT n, count(*) AS c FROM t GROUP BY n;
+            INSERT INTO o SELECT * FROM v""")
+        for n in range(3):
+            self.write(f"{n}.parquet", {"n": [n]})
+            lake.upload(self.folder / "in")
+            self.finish("--sql", "job.sql")
+            if n == 0:
+                self.call("backup", "--data", "data", "--to", "b")
+        restore = "restore", "--from", "b", "--sql", "job.sql", "--resink", "--data"
+
+        lost = lake.objects.pop("in/1.parquet")
+        self.assertIn("lacks input that the sink reflects",
+                      self.call(*restore, "second", code=3).stderr)
+
+        lake.objects["in/1.parquet"] = lost
+        del lake.objects["in/0.parquet"]
+        self.call(*restore, "third")
+
 
 if __name__ == "__main__":
     unittest.main()

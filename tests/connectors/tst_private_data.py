@@ -52,6 +52,33 @@ class JobOptions(ProgramTest):
         os.symlink("../c/nats.conf", self.folder / "in/a.csv")
         self.assertIn("cluster's own folder", self.refusal("path = 'in', format = 'csv'"))
 
+    def test_no_path_leads_into_a_backup_or_a_checkpoint_repository(self):
+        self.finish("--query", INPUT + "SELECT k, sum(v) FROM t GROUP BY k",
+                    "--checkpoints", "dir:repo")
+        self.call("backup", "--data", "data", "--to", "b")
+        shutil.rmtree(self.folder / "data")
+        (self.folder / "scripts").mkdir()
+        self.append("scripts/a.csv", "k,v", "a,1")
+        self.append("scripts/catalog.sql", r"\set ON_ERROR_STOP on", "secret,1")
+        checkpoint = next(self.folder.glob("repo/*/*"))
+        os.symlink(checkpoint, self.folder / "checkpoint")
+        for path, place in ((checkpoint, "checkpoint repository"),
+                            ("checkpoint", "checkpoint repository"),
+                            ("b/partitions/0/stream.schema", "backup"),
+                            ("scripts/catalog.sql", "backup")):
+            for use in "source", "sink", "lookup":
+                self.assertIn(f"it is in the {place}",
+                              self.refusal(f"path = '{path}', format = 'csv'", use))
+        for pattern in "repo/*/*", "b/*/0/*", "scripts/*":
+            self.assertIn("it is in the", self.refusal(f"uri = 'lines:{pattern}'"))
+
+        (self.folder / "0123456789abcdef").mkdir()
+        for path in "b/own.csv", "0123456789abcdef/2026-03-01.csv":
+            shutil.copy(self.folder / "in.csv", self.folder / path)
+            self.finish("--query", INPUT.replace("in.csv", path) + "SELECT k FROM t")
+            self.assertEqual(self.results()[1:], [["a"]])
+            shutil.rmtree(self.folder / "data")
+
     def test_kafka_settings_that_run_code_are_refused(self):
         kerberos = "security.protocol=sasl_plaintext", "sasl.mechanism=GSSAPI"
         for name, value in (("sasl.kerberos.kinit.cmd", "touch marker"),
@@ -137,6 +164,48 @@ class Backups(ProgramTest):
         self.assertEqual(self.table(), {"a": 1, "b": 4})
         (self.folder / "away").rename(self.folder / "in2.csv")
         self.restore(0)
+
+    def read_files(self, numbers):
+        """Each file of the folder has one row, and is newer than those before it."""
+        (self.folder / "in").mkdir(exist_ok=True)
+        for n in numbers:
+            self.append(f"in/{n}.csv", "k,v", f"k{n},{n}")
+            os.utime(self.folder / f"in/{n}.csv", (n, n))
+        self.write_job("in/*.csv")
+        self.finish("--sql", "job.sql")
+
+    def assert_restore_needs_only_later_files(self, count):
+        self.read_files([1, 2])
+        self.call("backup", "--data", "data", "--to", "b")
+        self.read_files(range(3, count + 1))
+        rows = {f"k{n}": n for n in range(1, count + 1)}
+        (self.folder / "in/4.csv").rename(self.folder / "away")
+        self.append("in/later.csv", "k,v", "later,0")
+
+        self.assertIn("lacks input that the sink reflects", self.restore(3))
+        self.assertEqual(self.table(), rows)
+
+        (self.folder / "away").rename(self.folder / "in/4.csv")
+        (self.folder / "in/1.csv").unlink()
+        self.restore(0)
+        self.finish("--sql", "job.sql")
+        self.assertEqual(self.table(), rows | {"later": 0})
+
+    def test_resink_notices_an_older_file_that_is_lost(self):
+        self.assert_restore_needs_only_later_files(5)
+
+    def test_resink_notices_a_lost_file_among_more_than_the_sink_records(self):
+        self.assert_restore_needs_only_later_files(40)
+
+    def test_resink_notices_a_file_that_was_deleted_before_the_last_commit(self):
+        self.read_files([1])
+        self.call("backup", "--data", "data", "--to", "b")
+        self.read_files([2])
+        (self.folder / "in/2.csv").unlink()
+        self.read_files([3])
+
+        self.assertIn("lacks input that the sink reflects", self.restore(3))
+        self.assertEqual(self.table(), {"k1": 1, "k2": 2, "k3": 3})
 
 
 if __name__ == "__main__":

@@ -88,7 +88,7 @@ Status restoreTheRun(const RestoreFlags& flags)
     FS_TRY(SinkRestore sinks, examineRunRestore(flags).during(step));
     if (flags.dryRun) return printRestorePlan(sinks.plan());
     FS_TRY(const std::shared_ptr<SavedJob> job, sinks.jobToRestore().during(step));
-    FS_TRY_STATUS(copySavedRun(*job, flags.data).during(step));
+    FS_TRY_STATUS(copySavedRun(*job, flags.data, sinks.sources()).during(step));
     if (const Status rewound = sinks.rewindTables(); !rewound.ok())
         return rewound.error().withoutAdvice().during(step).withAdvice(
             "fix the cause, delete " + flags.data + ", and repeat the command");
@@ -289,7 +289,7 @@ Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions&
                       .during("cannot restore " + flags.from));
     FS_TRY(SinkRestore sinks, examineRestore(flags, engine, true));
     FS_TRY(const std::shared_ptr<SavedJob> job, sinks.jobToRestore());
-    const Status copied = copySavedRun(*job, flags.folder.path);
+    const Status copied = copySavedRun(*job, flags.folder.path, sinks.sources());
     Result<Roster> roster =
         copied.ok() ? takeOverRun(flags.folder, engine, flags.roster, first, log) : copied.error();
     if (roster.ok()) {

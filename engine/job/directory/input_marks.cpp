@@ -1,135 +1,190 @@
 #include "engine/job/directory/input_marks.h"
 
 #include "engine/common/base/crc32c.h"
-#include "engine/common/env/real/files/posix_input.h"
+#include "engine/common/model/job/event_time.h"
+#include "engine/connectors/drivers/source_files.h"
 #include "engine/connectors/format/source_kinds.h"
-#include "engine/connectors/source/text_input.h"
+#include "engine/connectors/source/files/file_names.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <glob.h>
-#include <span>
+#include <format>
+#include <ranges>
+#include <set>
+#include <sstream>
 
 namespace foreshard {
 namespace {
 
-namespace fs = std::filesystem;
+// Every commit writes all marks, so older files are only counted.
+constexpr std::size_t kRecordedFilesMax = 32;
 
-struct InputPath {
+struct MarkedInput {
     std::size_t source = 0;
-    std::string path;
-    bool isColumnar = false;
+    SourceFiles files;
 
-    std::string markName(const char* part) const
+    std::string markName(std::string_view part) const
     {
-        return "input." + std::to_string(source) + '.' + part;
+        return std::format("input.{}.{}", source, part);
     }
 };
 
-std::vector<InputPath> inputPathsOf(const StreamSchema& schema)
+struct RecordedFile {
+    std::int64_t modifiedNs = 0;
+    std::uint32_t pathCrc = 0;
+    std::uint64_t bytes = 0;
+    std::uint32_t checksum = 0;
+
+    friend auto operator<=>(const RecordedFile&, const RecordedFile&) = default;
+};
+
+std::vector<MarkedInput> markedInputsOf(const StreamSchema& schema)
 {
-    std::vector<InputPath> all;
-    for (std::size_t i = 0; i == 0 || i < schema.sources.size(); ++i) {
-        const Result<SourceUri> uri = parseSourceUri(sourceText(schema, i));
-        if (uri.ok() && uri->kind == SourceKind::kFile && uri->path != "-"
-            && !uri->path.starts_with("s3://"))
-            all.push_back({i, uri->path, uri->isColumnar()});
-    }
+    std::vector<MarkedInput> all;
+    for (std::size_t i = 0; i == 0 || i < schema.sources.size(); ++i)
+        if (auto files = SourceFiles::of(sourceText(schema, i)))
+            all.push_back({i, std::move(*files)});
     return all;
 }
 
-// `suffix` extends the pattern of a file. Hidden files and markers such as _SUCCESS are no input.
-std::vector<fs::path> filesOfInput(const InputPath& input, const std::string& suffix = {})
+std::vector<RecordedFile> recordedFilesOf(const MarkedInput& input, const ProgressMarks& marks)
 {
-    std::error_code error;
-    std::vector<fs::path> places{input.path};
-    if (!suffix.empty() || !fs::exists(input.path, error)) {
-        glob_t found{};
-        const std::unique_ptr<glob_t, void (*)(glob_t*)> owner(&found, ::globfree);
-        // NOLINTNEXTLINE(concurrency-mt-unsafe): it is safe without GLOB_TILDE.
-        if (::glob((input.path + suffix).c_str(), GLOB_NOSORT, nullptr, &found) == 0)
-            places.append_range(std::span(found.gl_pathv, found.gl_pathc));
-    }
-    std::vector<fs::path> files;
-    for (const fs::path& place : places) {
-        if (fs::is_regular_file(place, error)) files.push_back(place);
-        if (!fs::is_directory(place, error)) continue;
-        for (fs::recursive_directory_iterator entry(place, error);
-             !error && entry != fs::recursive_directory_iterator(); entry.increment(error)) {
-            const char first = entry->path().filename().native().front();
-            const bool isHidden = first == '.' || (input.isColumnar && first == '_');
-            if (isHidden || !input.isColumnar) entry.disable_recursion_pending();
-            if (std::error_code unknown; !isHidden && entry->is_regular_file(unknown))
-                files.push_back(entry->path());
-        }
+    const std::string prefix = input.markName("file.");
+    std::vector<RecordedFile> files;
+    for (const auto& [name, value] : marks) {
+        if (!name.starts_with(prefix)) continue;
+        RecordedFile file{static_cast<std::int64_t>(value)};
+        char point = 0;
+        std::istringstream numbers(name.substr(prefix.size()));
+        if (numbers >> file.pathCrc >> point >> file.bytes >> point >> file.checksum)
+            files.push_back(file);
     }
     return files;
 }
 
-// Of the 4 KiB before `end`. Nothing: the file is shorter, or cannot be read.
-std::optional<std::uint32_t> checksumBefore(const fs::path& path, std::uint64_t end)
+// A file that has disappeared stays recorded until newer ones displace it.
+void recordNewestFiles(const MarkedInput& input, const std::vector<FileFacts>& newestFirst,
+                       ProgressMarks& marks)
 {
-    const std::uint64_t length = std::min<std::uint64_t>(end, 4096);
-    const auto file = openPosixInput(path.string());
-    const Result<Bytes> tail = file.ok() ? readExactly(**file, end - length, length) : file.error();
-    if (!tail.ok() || tail->size() < length) return std::nullopt;
-    return crc32c(*tail);
+    std::vector<RecordedFile> recorded = recordedFilesOf(input, marks);
+    for (const FileFacts& file : newestFirst | std::views::take(kRecordedFilesMax)) {
+        const std::uint32_t pathCrc = crc32c(file.path);
+        const auto known = std::ranges::find(recorded, pathCrc, &RecordedFile::pathCrc);
+        const bool isKnown = known != recorded.end();
+        if (isKnown && known->modifiedNs == file.modifiedNs && known->bytes == file.size) continue;
+        const auto checksum = input.files.checksumBefore(file, file.size);
+        if (!checksum) continue;
+        if (isKnown) recorded.erase(known);
+        recorded.push_back({file.modifiedNs, pathCrc, file.size, *checksum});
+    }
+    std::ranges::sort(recorded, std::greater());
+    const std::string prefix = input.markName("file.");
+    std::erase_if(marks, [&prefix](const auto& mark) { return mark.first.starts_with(prefix); });
+    for (const RecordedFile& file : recorded | std::views::take(kRecordedFilesMax))
+        marks[std::format("{}{}.{}.{}", prefix, file.pathCrc, file.bytes, file.checksum)] =
+            static_cast<std::uint64_t>(file.modifiedNs);
 }
 
-// The former marks stay while the source has no file with content. Returns the number of files.
-std::size_t noteNewestFile(const InputPath& input, ProgressMarks& marks)
+// The former marks stay while the source cannot be listed. Returns the number of files.
+std::size_t recordInputFiles(MarkedInput& input, ProgressMarks& marks)
 {
-    fs::path newest;
-    std::pair<fs::file_time_type, std::uint64_t> timeAndSize{fs::file_time_type::min(), 0};
-    const std::vector<fs::path> files = filesOfInput(input);
-    for (const fs::path& path : files) {
-        std::error_code error;
-        const std::uint64_t size = fs::file_size(path, error);
-        if (error || size == 0) continue;
-        const std::pair found{fs::last_write_time(path, error), size};
-        if (found <= timeAndSize) continue;
-        timeAndSize = found;
-        newest = path;
+    if (input.files.wasJustListed()) return 0;
+    Result<std::vector<FileFacts>> files = input.files.list();
+    if (!files.ok()) return 0;
+    std::ranges::stable_sort(*files, std::greater(), &FileFacts::modifiedNs);
+    recordNewestFiles(input, *files, marks);
+    if (files->size() <= kRecordedFilesMax) {
+        for (const char* part : {"count", "oldest", "newest"})
+            marks.erase(input.markName(part));
+        return files->size();
     }
-    const std::uint64_t size = timeAndSize.second;
-    if (const auto crc = size > 0 ? checksumBefore(newest, size) : std::nullopt) {
-        marks[input.markName("bytes")] = size;
-        marks[input.markName("crc")] = *crc;
+    marks[input.markName("count")] = files->size();
+    marks[input.markName("oldest")] = static_cast<std::uint64_t>(files->back().modifiedNs);
+    marks[input.markName("newest")] = static_cast<std::uint64_t>(files->front().modifiedNs);
+    return files->size();
+}
+
+// The file may since have been renamed or compressed, which keeps its time, or have grown.
+bool coversRecordedFile(const FileFacts& read, const RecordedFile& file)
+{
+    if (read.modifiedNs != file.modifiedNs)
+        return read.modifiedNs > file.modifiedNs && crc32c(read.path) == file.pathCrc;
+    // Parquet files, which have no device here, may share both their time and their size in S3.
+    if (read.id.device == 0) return read.size == file.bytes && crc32c(read.path) == file.pathCrc;
+    return read.size == file.bytes || uncompressedPath(read.path) != read.path;
+}
+
+std::string findMissingNewestFile(const MarkedInput& input, const ProgressMarks& marks,
+                                  const std::vector<FileFacts>& present,
+                                  const std::vector<FileFacts>& finished)
+{
+    for (const RecordedFile& file : recordedFilesOf(input, marks)) {
+        const auto coversIt = [&](const FileFacts& one) { return coversRecordedFile(one, file); };
+        const auto hasIt = [&](const FileFacts& one) {
+            return input.files.checksumBefore(one, file.bytes) == file.checksum;
+        };
+        if (std::ranges::none_of(finished, coversIt) && std::ranges::none_of(present, hasIt))
+            return std::format("a file with {} bytes from {} was shortened, changed or deleted",
+                               file.bytes, isoMoment(file.modifiedNs / 1'000'000));
     }
-    return files.size();
+    return {};
+}
+
+// Files that were created after the commit do not make up for a lost one.
+std::string findMissingOlderFile(const MarkedInput& input, const ProgressMarks& marks,
+                                 const std::vector<FileFacts>& present,
+                                 const std::vector<FileFacts>& finished)
+{
+    const auto markOf = [&](const char* part) {
+        const auto mark = marks.find(input.markName(part));
+        return mark == marks.end() ? 0 : static_cast<std::int64_t>(mark->second);
+    };
+    const std::int64_t oldest = markOf("oldest");
+    const std::int64_t newest = markOf("newest");
+    std::set<std::string> paths;
+    for (const FileFacts& file : finished)
+        if (file.modifiedNs >= oldest) paths.insert(file.path);
+    for (const FileFacts& file : present) {
+        const bool hasGrown = file.id.bornNs != 0 && file.id.bornNs <= newest;
+        if (file.modifiedNs >= oldest && (file.modifiedNs <= newest || hasGrown))
+            paths.insert(file.path);
+    }
+    const std::int64_t count = markOf("count");
+    if (std::ssize(paths) >= count) return {};
+    return std::format("{} of its {} files were deleted, or have a later time",
+                       count - std::ssize(paths), count);
 }
 
 }  // namespace
 
 std::function<void(ProgressMarks&)> inputRecorderOf(const StreamSchema& schema)
 {
-    std::vector<InputPath> inputs = inputPathsOf(schema);
+    std::vector<MarkedInput> inputs = markedInputsOf(schema);
     if (inputs.empty()) return {};
     // Listing a large folder must not slow the commits down. Its marks then lag a little.
     static constexpr std::size_t kFilesPerCommit = 1024;
     return [inputs = std::move(inputs), listed = std::size_t{0}](ProgressMarks& marks) mutable {
         listed -= std::min(listed, kFilesPerCommit);
         if (listed > 0) return;
-        for (const InputPath& input : inputs)
-            listed += noteNewestFile(input, marks);
+        for (MarkedInput& input : inputs)
+            listed += recordInputFiles(input, marks);
     };
 }
 
-std::string findShortenedInput(const StreamSchema& schema, const ProgressMarks& marks)
+std::string findShortenedInput(const StreamSchema& schema, const ProgressMarks& marks,
+                               const FinishedFiles& finished)
 {
-    for (const InputPath& input : inputPathsOf(schema)) {
-        const auto bytes = marks.find(input.markName("bytes"));
-        const auto crc = marks.find(input.markName("crc"));
-        if (bytes == marks.end() || crc == marks.end()) continue;
-        const auto hasIt = [&](const fs::path& path) {
-            return checksumBefore(path, bytes->second) == crc->second;
-        };
-        // The file may have been rotated since.
-        if (std::ranges::none_of(filesOfInput(input, "*"), hasIt))
-            return "source " + sourceText(schema, input.source)
-                   + " lacks input that the sink reflects: its newest file had "
-                   + std::to_string(bytes->second)
-                   + " bytes, and was shortened, changed or deleted";
+    const std::vector<FileFacts> none;
+    for (MarkedInput& input : markedInputsOf(schema)) {
+        if (recordedFilesOf(input, marks).empty()) continue;
+        const std::string name = "source " + sourceText(schema, input.source);
+        const Result<std::vector<FileFacts>> present = input.files.list(true);
+        if (!present.ok())
+            return name + " cannot be listed: " + present.error().withoutAdvice().message;
+        const auto& read = finished.contains(input.source) ? finished.at(input.source) : none;
+        std::string lost = findMissingNewestFile(input, marks, *present, read);
+        if (lost.empty()) lost = findMissingOlderFile(input, marks, *present, read);
+        if (!lost.empty())
+            return std::format("{} lacks input that the sink reflects: {}", name, lost);
     }
     return {};
 }

@@ -155,7 +155,8 @@ Result<std::shared_ptr<SavedJob>> openRunBackup(const std::string& from)
     return std::make_shared<SavedJob>(std::move(job));
 }
 
-Status copySavedRun(const SavedJob& job, const std::string& data)
+Status copySavedRun(const SavedJob& job, const std::string& data,
+                    const std::vector<std::string>& sources)
 {
     FS_TRY_STATUS(checkEmptyFolder(data, "--data"));
     const DataDirectory& saved = job.folders.front();
@@ -163,7 +164,7 @@ Status copySavedRun(const SavedJob& job, const std::string& data)
     allowAllOpenFiles();
     Disk& disk = *job.disks.front();
     if (job.lock) return copyRun(disk, saved, data);
-    requestCopiesForRestore(job);
+    requestCopiesForRestore(job, sources);
     OpenFiles files(disk, saved);
     OpenFiles last(disk, saved);  // without the schema, `run` refuses an unfinished copy
     FS_TRY(const std::vector<std::string> names, disk.list(saved.path()));

@@ -3,6 +3,7 @@
 #include "engine/common/base/result.h"
 
 #include <memory>
+#include <vector>
 
 namespace foreshard {
 
@@ -15,6 +16,8 @@ Result<std::shared_ptr<SavedJob>> openRunBackup(const std::string& from);
 // As backUpRun(), also for the edge of a cluster without a broker.
 Status backUpJobFolder(const std::string& data, const std::string& to);
 // Makes the empty folder `data` the directory of a run. REQUIRES: the job has no partitions.
-Status copySavedRun(const SavedJob& job, const std::string& data);
+// `sources`: as for requestCopiesForRestore().
+Status copySavedRun(const SavedJob& job, const std::string& data,
+                    const std::vector<std::string>& sources);
 
 }  // namespace foreshard

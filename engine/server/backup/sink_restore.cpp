@@ -71,13 +71,14 @@ bool isAheadOf(const SinkContent& sink, const SavedOutputs& outputs)
 // The sources must resume at the backup, and reach as far as every sink that is ahead.
 std::string findLostInputOfSinks(const RestoreFacts& facts, const StreamSchema& schema,
                                  const std::vector<std::string>& sources,
-                                 const std::vector<SourcePosition>& logged)
+                                 const std::vector<SourcePosition>& logged,
+                                 const FinishedFiles& finished)
 {
     std::string lost = findLostInput(schema, sources, logged);
     for (const RestoreFacts::Sink& sink : facts.sinks)
         for (std::size_t i = 0; i < sink.parts.size() && lost.empty(); ++i)
             if (isAheadOf(sink.parts[i], facts.outputsOf(i)))
-                lost = findShortenedInput(schema, sink.parts[i].marks);
+                lost = findShortenedInput(schema, sink.parts[i].marks, finished);
     return lost;
 }
 
@@ -95,7 +96,9 @@ Result<std::string> findLostInputOf(const SinkContent& sink, PosixDisk& disk,
     FS_TRY(const SavedOutputs outputs, SavedOutputs::of(*saved, plan));
     if (!isAheadOf(sink, outputs)) return std::string();
     const std::string lost = findLostInput(schema, sources, {saved->position()});
-    return lost.empty() ? findShortenedInput(schema, sink.marks) : lost;
+    FinishedFiles finished;
+    addFinishedFiles(schema, *saved, 1, finished);
+    return lost.empty() ? findShortenedInput(schema, sink.marks, finished) : lost;
 }
 
 }  // namespace
@@ -103,6 +106,7 @@ Result<std::string> findLostInputOf(const SinkContent& sink, PosixDisk& disk,
 Result<SinkRestore> SinkRestore::examine(const Request& request)
 {
     SinkRestore restore;
+    restore.sources_ = request.sources;
     const SavedJob& job = *(restore.job_ = request.job);
     FS_TRY(const StreamSchema schema, schemaOf(*job.disks.front(), job.folders.front()));
     FS_TRY(const JobDescription description, describeJob(schema));
@@ -116,10 +120,12 @@ Result<SinkRestore> SinkRestore::examine(const Request& request)
     FS_TRY(const sql::Plan plan, sql::decodePlan(description.storedPlan));
     RestoreFacts& facts = restore.facts_ = {job.sinkStream};
     std::vector<SourcePosition> logged;
+    FinishedFiles finished;
     for (std::size_t i = 0; i < job.folders.size(); ++i) {
         FS_TRY(const SavedPartition saved, SavedPartition::open(*job.disks[i], job.folders[i]));
         FS_TRY(facts.partitions.emplace_back(), SavedOutputs::of(saved, plan));
         logged.push_back(saved.position());
+        addFinishedFiles(schema, saved, job.folders.size(), finished);
     }
     // A server may be reachable only from the workers, which refuse a sink that is ahead.
     std::vector<std::string> notes;
@@ -135,7 +141,7 @@ Result<SinkRestore> SinkRestore::examine(const Request& request)
         notes.push_back(error.message);
     }
     facts.findLostInput =
-        std::bind_front(findLostInputOfSinks, facts, schema, request.sources, logged);
+        std::bind_front(findLostInputOfSinks, facts, schema, request.sources, logged, finished);
     restore.plan_ = planRestore(facts, request.consent);
     if (request.expectsStoppedJob && restore.plan_.sinks.continued.size() < facts.sinks.size())
         FS_TRY_STATUS(checkNoWriter(job, schema, plan, facts.sinks));

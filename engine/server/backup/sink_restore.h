@@ -22,6 +22,8 @@ public:
     static Result<SinkRestore> examine(const Request& request);
 
     const RestorePlan& plan() const { return plan_; }
+    // Those of the request.
+    const std::vector<std::string>& sources() const { return sources_; }
     // The saved job, or a temporary copy of it with the plan's shard numbers.
     Result<std::shared_ptr<SavedJob>> jobToRestore();
     // The only step that writes to a sink.
@@ -31,6 +33,7 @@ private:
     Status writeRenumbered(std::uint32_t partition, const DataDirectory& to) const;
 
     std::shared_ptr<SavedJob> job_;
+    std::vector<std::string> sources_;
     RestoreFacts facts_;
     RestorePlan plan_;
     std::shared_ptr<void> temporary_;

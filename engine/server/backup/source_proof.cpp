@@ -3,10 +3,13 @@
 #include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/drivers/source_files.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/connectors/format/source_uri.h"
 #include "engine/connectors/parquet/parquet_dataset.h"
+#include "engine/connectors/source/files/file_names.h"
+#include "engine/job/generation/saved_partition.h"
 #include "engine/job/generation/source_division.h"
 
 #include <filesystem>
@@ -81,6 +84,27 @@ Result<std::vector<SourcePosition>> jointPositions(const StreamSchema& schema,
     }
     FS_TRY(shares, divideSources(schema, shares, 1));
     return positionsBySource(schema, shares.front().position);
+}
+
+void addFinishedFiles(const StreamSchema& schema, const SavedPartition& saved,
+                      std::size_t partitions, FinishedFiles& files)
+{
+    const Result<SourceCursor> own = positionInShare(saved.position(), partitions);
+    if (!own.ok()) return;
+    const auto positions = positionsBySource(schema, own->position);
+    for (std::size_t i = 0; positions.ok() && i < positions->size(); ++i) {
+        const Bytes& cursor = (*positions)[i].cursor;
+        if (cursor.empty() || !SourceFiles::of(sourceText(schema, i))) continue;
+        FileLedger ledger(saved.disk(), saved.data(), i);
+        if (!ledger.load(cursor).ok()) continue;
+        for (const auto& [number, mark] : ledger.marks()) {
+            // A file may be marked as finished only after its last batch.
+            const bool isAtEnd =
+                mark.byte == mark.file.size && uncompressedPath(mark.file.path) == mark.file.path;
+            if (mark.skipped || (!mark.unmerged && (mark.finished || isAtEnd)))
+                files[i].push_back(mark.file);
+        }
+    }
 }
 
 bool hasFileChanged(const StreamSchema& schema, std::size_t source, const SourcePosition& position)

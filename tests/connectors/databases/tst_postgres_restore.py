@@ -19,6 +19,21 @@ class PostgresRestore(PostgresSourceTest):
         self.assert_caught_up()
         self.assertEqual(self.db.slot("count(*)"), "1")
 
+    def test_a_restored_run_asks_for_its_slot_with_the_password_of_its_sql(self):
+        self.sql("CREATE ROLE reader LOGIN SUPERUSER PASSWORD 'secret'")
+        self.append("job.sql", self.job[-1].replace("//test@", "//reader:secret@"))
+        self.job = "--sql", "job.sql"
+        self.assert_caught_up()
+        self.call("backup", "--data", "data", "--to", "saved")
+        for value in (5, 6):
+            self.sql(f"UPDATE t SET v = {value} WHERE id = 1")
+            self.assert_caught_up()
+        shutil.rmtree(self.folder / "data")
+
+        self.call("restore", "--from", "saved", "--data", "data", *self.job)
+
+        self.assert_caught_up()
+
     def test_a_restored_cluster_copies_its_tables_again(self):
         self.assert_caught_up()
         self.call("backup", "--data", "data", "--to", "saved")

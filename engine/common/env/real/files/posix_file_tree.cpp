@@ -143,4 +143,6 @@ private:
 
 std::unique_ptr<FileTree> makePosixFileTree() { return std::make_unique<PosixFileTree>(); }
 
+std::optional<FileFacts> posixFileFacts(const std::string& path) { return factsOf(AT_FDCWD, path); }
+
 }  // namespace foreshard
