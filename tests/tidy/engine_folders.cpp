@@ -308,7 +308,7 @@ const FolderTable kServer = {
     {"server/forecast", {"server/provision", "server/host", "server/machine"}},
     {"server/generation",
      {"server/backup", "server/partition", "server/partition/connectors", "server/local_cluster",
-      "server/machine", "server/provision", "server/host", "server/sql"}},
+      "server/machine", "server/provision", "server/host", "server/sql", "server/catalog"}},
     {"server/host", {"server/alerts", "server/diagnosis", "server/sql"}},
     {"server/local_cluster",
      {"server/deploy", "server/machine", "server/provision", "server/host"}},

@@ -1,6 +1,6 @@
 #include "engine/server/catalog/sink_destination.h"
 
-#include "engine/connectors/sink/sink_uri.h"
+#include "engine/common/base/letter_case.h"
 #include "engine/query/pipeline/table/table_options.h"
 #include "engine/server/catalog/job_definition.h"
 
@@ -10,6 +10,17 @@ namespace foreshard::catalog {
 namespace {
 
 // Empty if the sink has no file or table.
+std::string destinationOf(const SinkUri& uri)
+{
+    if (uri.kind == SinkKind::kBroker || uri.kind == SinkKind::kNull) return {};
+    const std::string table = uri.parameter("table");
+    if (uri.connector().location != ConnectorLocation::kPath) return uri.target + '\n' + table;
+    std::error_code ignored;
+    const std::filesystem::path file =
+        std::filesystem::weakly_canonical(std::filesystem::absolute(uri.target, ignored), ignored);
+    return file.string() + '\n' + lowerCase(table);  // SQLite ignores the case of names
+}
+
 std::string destinationOf(const JobCatalog& catalog, const CatalogObject& sink)
 {
     if (sink.kind != ObjectKind::kSink) return {};
@@ -25,27 +36,30 @@ std::string destinationOf(const JobCatalog& catalog, const CatalogObject& sink)
         if (!isJobOption(name)) options[name] = value[0].text;
     const Result<std::string> address = sql::sinkOfTable(options);
     const Result<SinkUri> uri = address.ok() ? parseSinkUri(*address) : address.error();
-    if (!uri.ok() || uri->kind == SinkKind::kBroker || uri->kind == SinkKind::kNull) return {};
-    std::error_code ignored;
-    const std::string place =
-        options.contains("path") ? std::filesystem::weakly_canonical(
-                                       std::filesystem::absolute(options["path"], ignored), ignored)
-                                       .string()
-                                 : uri->target;
-    return place + '\n' + uri->parameter("table");
+    return uri.ok() ? destinationOf(*uri) : std::string();
+}
+
+Status checkNoSinkAt(const JobCatalog& catalog, const std::string& destination, ObjectId replaced)
+{
+    if (destination.empty()) return {};
+    for (const CatalogObject& other : catalog.objects)
+        if (other.id != replaced && destinationOf(catalog, other) == destination)
+            return Error{Errc::kInvalid, catalog.titleOf(other) + " writes there"}.withAdvice(
+                "choose another destination");
+    return {};
 }
 
 }  // namespace
 
 Status checkOwnDestination(const JobCatalog& catalog, const CatalogObject& sink, ObjectId replaced)
 {
-    const std::string own = destinationOf(catalog, sink);
-    for (const CatalogObject& other : catalog.objects)
-        if (!own.empty() && other.id != replaced && destinationOf(catalog, other) == own)
-            return Error{Errc::kInvalid, "cannot create " + catalog.titleOf(sink) + ": "
-                                             + catalog.titleOf(other) + " writes there"}
-                .withAdvice("choose another destination");
-    return {};
+    return checkNoSinkAt(catalog, destinationOf(catalog, sink), replaced)
+        .during("cannot create " + catalog.titleOf(sink));
+}
+
+Status checkOwnDestination(const JobCatalog& catalog, const SinkUri& sink)
+{
+    return checkNoSinkAt(catalog, destinationOf(sink), 0).during("cannot write to " + sink.uri);
 }
 
 }  // namespace foreshard::catalog

@@ -183,6 +183,7 @@ Status checkEditing(const NextGeneration& next, ChangePlan& plan)
     FS_TRY(const EngineHostOptions options, partitionedJobOptions(next.words, next.roster));
     PosixDisk disk;
     FS_TRY(const std::vector<std::string> uris, sourceUrisOf(next.words));
+    FS_TRY_STATUS(checkSinksAreFree(next, sinks.filled));
     if (plan.rereadsSources) FS_TRY_STATUS(checkRereading(next, plan));
     if (const Status resumes = checkSourcesResume(next, edit.schema); !resumes.ok()) {
         Error error = resumes.error();

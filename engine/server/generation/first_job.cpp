@@ -25,6 +25,7 @@ Result<std::vector<std::string>> checkFirstJob(const NextGeneration& next)
         FS_TRY_STATUS(checkFileExists(next, uri).during(name));
         notes.push_back("the job reads " + name);
     }
+    FS_TRY_STATUS(checkSinksAreFree(next, sinkSettingsOf(job).sinks));
     FS_TRY_STATUS(checkUnusedSinkFiles(job, next.roster));
     const ServerAnswers answers = tryServers(next.roster, job, true);
     if (!answers.refusals.empty()) return answers.refusals.front();

@@ -62,6 +62,9 @@ Status checkReprocessing(const NextGeneration& next, ChangePlan& plan);
 Status checkFilesHaveNotShrunk(const NextGeneration& next, const StreamSchema& schema);
 // Its part that concerns the sinks.
 Status checkSinkRewrites(const NextGeneration& next, ChangePlan& plan);
+// kInvalid: a sink of the catalog has the destination of one of `sinks`. Only a control machine can
+// tell.
+Status checkSinksAreFree(const NextGeneration& next, const std::vector<SinkUri>& sinks);
 // Runs the new job over the retained input while the old one serves. REQUIRES: checkReprocessing().
 // `seed` may first give the new job a state.
 Status reprocess(const NextGeneration& next,

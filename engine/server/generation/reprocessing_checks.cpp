@@ -12,7 +12,9 @@
 #include "engine/job/generation/source_division.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/backup/catalog_backup.h"
 #include "engine/server/backup/source_proof.h"
+#include "engine/server/catalog/sink_destination.h"
 #include "engine/server/generation/generation_switch.h"
 #include "engine/server/generation/logged_position.h"
 #include "engine/server/host/number_forms.h"
@@ -311,10 +313,22 @@ Status checkFilesHaveNotShrunk(const NextGeneration& next, const StreamSchema& s
     return {};
 }
 
+Status checkSinksAreFree(const NextGeneration& next, const std::vector<SinkUri>& sinks)
+{
+    if (sinks.empty() || !next.cluster.here.self.is(MachineRole::kControl)) return {};
+    // The sinks' locks and progress also keep a second writer out, but only once it has started.
+    const Result<JobCatalog> stored = storedCatalog(next.cluster.folder);
+    if (!stored.ok()) return {};
+    for (const SinkUri& sink : sinks)
+        FS_TRY_STATUS(catalog::checkOwnDestination(*stored, sink));
+    return {};
+}
+
 Status checkSinkRewrites(const NextGeneration& next, ChangePlan& plan)
 {
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(next.words, next.roster));
     const SinkSettings settings = sinkSettingsOf(job);
+    FS_TRY_STATUS(checkSinksAreFree(next, settings.sinks));
     for (const SinkUri& sink : settings.sinks)
         FS_TRY_STATUS(checkRewritable(next, settings, sink, plan.notes));
     return {};
