@@ -1,3 +1,4 @@
+add_subdirectory(http)
 add_subdirectory(views)
 add_subdirectory(pgwire)
 add_subdirectory(tables)

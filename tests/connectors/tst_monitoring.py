@@ -137,9 +137,11 @@ class Monitoring(ProgramTest):
         for request in 25 * [b"", b"GET /met", bytes(9000), b"GET /metrics HTTP/1.1\r\n\r\n"]:
             client(request)
         self.assertEqual(first.recv(1), b"")
-        for request, code in {b"GET /../etc/passwd HTTP/1.0": b"404", b"GET ": b"404", b"": b"501",
-                              b"\xff\0": b"501", b"HEAD /metrics?a=b HTTP/1.1": b"200"}.items():
+        for request, code in {b"GET /../etc/passwd HTTP/1.0": b"404", b"GET ": b"400",
+                              b"POST /metrics HTTP/1.1": b"501",
+                              b"HEAD /metrics?a=b HTTP/1.1": b"200"}.items():
             self.assertEqual(client(request + b"\r\n\r\n").recv(12), b"HTTP/1.1 " + code)
+        self.assertEqual(client(b"\xff\0\r\n\r\n").recv(12), b"")
         self.assertTrue(self.series())
         engine.terminate()
         self.assertEqual(engine.wait(30), 0)

@@ -1,38 +1,20 @@
 #include "engine/server/monitor/metrics_server.h"
 
-#include "engine/common/env/real/helper_thread.h"
 #include "engine/common/env/zmq/peer_door.h"
 #include "engine/common/env/zmq/zmq_receiver.h"
 #include "engine/common/model/endpoint.h"
 
-#include <array>
 #include <cerrno>
-#include <poll.h>
-#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <utility>
-#include <vector>
 
 namespace foreshard {
 namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::size_t kClientsMax = 32;
-constexpr std::size_t kRequestBytesMax = 8192;
-constexpr std::chrono::seconds kPatience{10};
+constexpr unsigned kClientsMax = 32;
 constexpr std::chrono::seconds kReadyFor{5};
-constexpr int kLookAgainMs = 500;
-constexpr BytesView kEndOfHead = "\r\n\r\n";
-
-Bytes response(const std::string& status, const std::string& body)
-{
-    return "HTTP/1.1 " + status + "\r\nContent-Type: text/plain; version=0.0.4; charset=utf-8"
-           + "\r\nContent-Length: " + std::to_string(body.size()) + "\r\nConnection: close\r\n\r\n"
-           + body;
-}
-
-bool mustWait() { return errno == EAGAIN || errno == EINTR; }
 
 }  // namespace
 
@@ -48,40 +30,49 @@ Result<std::unique_ptr<MetricsServer>> MetricsServer::listen(const std::string& 
             + ": invalid address: use a numeric address and port, such as 127.0.0.1:9464"};
     if (!checkEndpoint("--metrics", endpoint).ok()) return unusable;
     try {
-        UniqueFd wake(::eventfd(0, EFD_CLOEXEC));
-        if (!wake.valid()) throw zmq::error_t(errno);
-        return std::make_unique<MetricsServer>(PeerDoor::listenAt(endpoint), std::move(wake));
+        auto server = std::make_unique<MetricsServer>();
+        FS_TRY_STATUS(server->open(PeerDoor::listenAt(endpoint)));
+        return server;
     } catch (const zmq::error_t& error) {
         return error.num() == EINVAL ? unusable : zmqError(error, "--metrics", address);
     }
 }
 
-MetricsServer::MetricsServer(UniqueFd listener, UniqueFd wake)
-    : listener_(std::move(listener)),
-      wake_(std::move(wake)),
-      page_(response("503 Service Unavailable", "The engine is starting.\n")),
-      thread_(startHelperThread("fs-metrics", [this] { run(); }))
+Status MetricsServer::open(const UniqueFd& listener)
 {
-}
-
-MetricsServer::~MetricsServer()
-{
-    const int woken = ::eventfd_write(wake_.get(), 1);
-    FS_CHECK(woken == 0);
-    thread_.join();
+    const auto onRequest = [](void* self, MHD_Connection* connection, const char* path,
+                              const char* method, auto... /*versionAndBody*/) {
+        Answer answer = static_cast<MetricsServer*>(self)->answerTo(method, path);
+        return queueHttpResponse(connection, answer.status, std::move(answer.body),
+                                 {{"Content-Type", "text/plain; version=0.0.4; charset=utf-8"},
+                                  {"Connection", "close"}});
+    };
+    const auto onConnection = [](void* self, MHD_Connection* connection, void** /*state*/,
+                                 MHD_ConnectionNotificationCode code) {
+        static_cast<MetricsServer*>(self)->trackConnection(
+            MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd,
+            code == MHD_CONNECTION_NOTIFY_STARTED);
+    };
+    // A connection that has made room counts until the daemon has closed it.
+    daemon_ = startHttpDaemon(listener, {.connectionsMax = 2 * kClientsMax,
+                                         .context = this,
+                                         .onRequest = onRequest,
+                                         .onConnection = onConnection});
+    if (daemon_ != nullptr) return {};
+    return Error{Errc::kUnavailable, "--metrics: the server cannot start"}.withAdvice(
+        "raise the limits on threads and open files");
 }
 
 void MetricsServer::publish(const std::string& page)
 {
-    SharedBytes whole = response("200 OK", page);
     const std::lock_guard lock(mutex_);
-    page_ = std::move(whole);
+    page_ = {MHD_HTTP_OK, page};
 }
 
 void MetricsServer::withdraw()
 {
     const std::lock_guard lock(mutex_);
-    page_ = response("503 Service Unavailable", "The partition runs on another machine.\n");
+    page_ = {MHD_HTTP_SERVICE_UNAVAILABLE, "The partition runs on another machine.\n"};
 }
 
 void MetricsServer::setNotReady(std::string why)
@@ -90,73 +81,32 @@ void MetricsServer::setNotReady(std::string why)
     notReady_ = std::move(why);
 }
 
-void MetricsServer::run()
+// The daemon reports a connection's end before it closes the socket, so no number here is reused.
+void MetricsServer::trackConnection(int socket, bool isNew)
 {
-    std::vector<pollfd> items;
-    // Without a free descriptor the listener stays ready: it is left out for a round.
-    for (bool accepts = true;;) {
-        items.assign({{wake_.get(), POLLIN, 0}, {accepts ? listener_.get() : -1, POLLIN, 0}});
-        for (const Client& client : clients_) {
-            const short wanted = client.answer.empty() ? POLLIN : POLLOUT;
-            items.push_back({client.socket.get(), wanted, 0});
-        }
-        if (::poll(items.data(), items.size(), kLookAgainMs) < 0) continue;  // interrupted
-        if (items[0].revents != 0) return;
-        for (std::size_t i = 0; i < clients_.size(); ++i)
-            if (items[2 + i].revents != 0 && !serve(clients_[i])) clients_[i].socket = UniqueFd();
-        std::erase_if(clients_, [now = Clock::now()](const Client& client) {
-            return !client.socket.valid() || now > client.deadline;
-        });
-        accepts = items[1].revents == 0 || accept();
+    if (!isNew) {
+        std::erase(sockets_, socket);
+        return;
     }
-}
-
-bool MetricsServer::accept()
-{
-    UniqueFd socket(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
-    if (!socket.valid()) return mustWait() || errno == ECONNABORTED;
-    if (clients_.size() == kClientsMax) clients_.pop_front();
-    clients_.push_back({std::move(socket), Clock::now() + kPatience});
-    return true;
-}
-
-bool MetricsServer::serve(Client& client)
-{
-    if (client.answer.empty()) {
-        std::array<char, kRequestBytesMax> piece{};
-        const ssize_t got =
-            ::recv(client.socket.get(), piece.data(), piece.size() - client.request.size(), 0);
-        if (got <= 0) return got < 0 && mustWait();
-        client.request.append(piece.data(), static_cast<std::size_t>(got));
-        if (client.request.find(kEndOfHead) == Bytes::npos)
-            return client.request.size() < kRequestBytesMax;
-        client.answer = answerTo(client.request);
-        client.unsent = client.answer;
-        if (client.request.starts_with("HEAD "))
-            client.unsent =
-                client.unsent.substr(0, client.unsent.find(kEndOfHead) + kEndOfHead.size());
+    if (sockets_.size() == kClientsMax) {
+        ::shutdown(sockets_.front(), SHUT_RDWR);
+        sockets_.pop_front();
     }
-    const ssize_t put =
-        ::send(client.socket.get(), client.unsent.data(), client.unsent.size(), MSG_NOSIGNAL);
-    if (put < 0) return mustWait();
-    client.unsent.remove_prefix(static_cast<std::size_t>(put));
-    return !client.unsent.empty();
+    sockets_.push_back(socket);
+    FS_CHECK(sockets_.size() <= kClientsMax);
 }
 
-SharedBytes MetricsServer::answerTo(BytesView request)
+MetricsServer::Answer MetricsServer::answerTo(std::string_view method, std::string_view path)
 {
     constexpr const char* kAdvice = "Use GET /metrics.\n";
-    if (!request.starts_with("GET ") && !request.starts_with("HEAD "))
-        return response("501 Not Implemented", kAdvice);
-    const BytesView target = request.substr(request.find(' ') + 1);
-    const BytesView path = target.substr(0, target.find_first_of(" ?"));
+    if (method != "GET" && method != "HEAD") return {MHD_HTTP_NOT_IMPLEMENTED, kAdvice};
     if (path == "/readyz" && Clock::now() - leaderHeard_.load() > kReadyFor)
-        return response("503 Service Unavailable", "No leader is known.\n");
+        return {MHD_HTTP_SERVICE_UNAVAILABLE, "No leader is known.\n"};
     const std::lock_guard lock(mutex_);
     if (path == "/readyz" && !notReady_.empty())
-        return response("503 Service Unavailable", notReady_ + '\n');
-    if (path == "/healthz" || path == "/readyz") return response("200 OK", "ok\n");
-    if (path != "/metrics") return response("404 Not Found", kAdvice);
+        return {MHD_HTTP_SERVICE_UNAVAILABLE, notReady_ + '\n'};
+    if (path == "/healthz" || path == "/readyz") return {MHD_HTTP_OK, "ok\n"};
+    if (path != "/metrics") return {MHD_HTTP_NOT_FOUND, kAdvice};
     return page_;
 }
 

@@ -1,11 +1,9 @@
 #pragma once
 // MetricsServer answers GET /metrics with the page that it was given last; it knows no engine, so
-// no client can make work for one. One thread of its own serves all clients and waits for none:
-// each has ten seconds for one request, and the oldest makes room for a new one. (The server of
-// prometheus-cpp gives every connection a thread, so a few silent ones keep all scrapes out.)
+// no client can make work for one. One thread serves all clients and waits for none, and the oldest
+// connection makes room for a new one, so silent clients cannot keep a scrape out.
 #include "engine/common/base/result.h"
-#include "engine/common/base/shared_bytes.h"
-#include "engine/common/env/real/unique_fd.h"
+#include "engine/server/http/http_daemon.h"
 
 #include <atomic>
 #include <chrono>
@@ -13,7 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
+#include <string_view>
 
 namespace foreshard {
 
@@ -22,10 +20,6 @@ public:
     // `address`: "127.0.0.1:9464", "[::1]:9464", "localhost:9464"; empty: no server, null.
     // kInvalid: it is none of this machine; kBusy: the port is taken.
     static Result<std::unique_ptr<MetricsServer>> listen(const std::string& address);
-    MetricsServer(UniqueFd listener, UniqueFd wake);
-    ~MetricsServer();
-    MetricsServer(const MetricsServer&) = delete;
-    MetricsServer& operator=(const MetricsServer&) = delete;
 
     // Any thread. Until the first page the answer is 503.
     void publish(const std::string& page);
@@ -37,29 +31,21 @@ public:
     void setNotReady(std::string why);
 
 private:
-    struct Client {
-        UniqueFd socket;
-        std::chrono::steady_clock::time_point deadline;
-        Bytes request = {};
-        SharedBytes answer = {};  // empty until the request is whole
-        BytesView unsent = {};    // of the answer
+    struct Answer {
+        unsigned status = MHD_HTTP_OK;
+        std::string body;
     };
 
-    void run();
-    // False: no descriptor is free.
-    bool accept();
-    // Goes on as far as it can without waiting. False: the connection is over.
-    bool serve(Client& client);
-    SharedBytes answerTo(BytesView request);
+    Status open(const UniqueFd& listener);
+    void trackConnection(int socket, bool isNew);
+    Answer answerTo(std::string_view method, std::string_view path);
 
-    UniqueFd listener_;
-    UniqueFd wake_;               // ends the thread
-    std::deque<Client> clients_;  // of the thread; oldest first
-    std::mutex mutex_;            // guards the next two
+    std::deque<int> sockets_;  // of the daemon's thread; oldest first
+    std::mutex mutex_;         // guards the next two
     std::string notReady_;
-    SharedBytes page_;            // as a whole answer
+    Answer page_{MHD_HTTP_SERVICE_UNAVAILABLE, "The engine is starting.\n"};
     std::atomic<std::chrono::steady_clock::time_point> leaderHeard_{};
-    std::thread thread_;
+    HttpDaemonHandle daemon_{nullptr, MHD_stop_daemon};  // last, so that it stops first
 };
 
 }  // namespace foreshard

@@ -3,18 +3,16 @@
 #include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/connectors/encoding/logical_values.h"
+#include "engine/server/http/http_daemon.h"
 #include "engine/server/pgwire/commands.h"
 #include "engine/server/pgwire/session.h"
 
-#include <fcntl.h>
-#include <microhttpd.h>
 #include <netdb.h>
 
 namespace foreshard::pg {
 namespace {
 
 constexpr std::size_t kBodyBytesMax = 16U << 20U;
-constexpr unsigned kHttpSilenceSeconds = 10;
 constexpr BytesView kTablesPath = "/tables/";
 
 struct HttpReply {
@@ -60,18 +58,12 @@ std::string originOf(MHD_Connection* connection)
     return host.data();
 }
 
-MHD_Result sendReply(MHD_Connection* connection, HttpReply reply)
+MHD_Result sendReply(MHD_Connection* connection, const HttpReply& reply)
 {
-    reply.body += '\n';
-    const std::unique_ptr<MHD_Response, void (*)(MHD_Response*)> response(
-        MHD_create_response_from_buffer(reply.body.size(), reply.body.data(),
-                                        MHD_RESPMEM_MUST_COPY),
-        MHD_destroy_response);
-    if (!response) return MHD_NO;
-    MHD_add_response_header(response.get(), "Content-Type", "application/json");
-    if (reply.status == 401)
-        MHD_add_response_header(response.get(), "WWW-Authenticate", R"(Basic realm="foreshard")");
-    return MHD_queue_response(connection, static_cast<unsigned>(reply.status), response.get());
+    HttpHeaders headers = {{"Content-Type", "application/json"}};
+    if (reply.status == 401) headers.emplace_back("WWW-Authenticate", R"(Basic realm="foreshard")");
+    return queueHttpResponse(connection, static_cast<unsigned>(reply.status), reply.body + '\n',
+                             headers);
 }
 
 HttpReply bodyTooLarge()
@@ -136,30 +128,25 @@ public:
     ~HttpDaemon() override
     {
         isStopping_ = true;
-        if (daemon_ != nullptr) MHD_stop_daemon(daemon_);
+        daemon_.reset();
     }
 
     Status open(const UniqueFd& socket)
     {
-        unsigned flags = MHD_USE_THREAD_PER_CONNECTION | MHD_USE_POLL_INTERNAL_THREAD | MHD_USE_ITC;
-        std::vector<MHD_OptionItem> items = {
-            {MHD_OPTION_CONNECTION_LIMIT, options_.limits.connections, nullptr},
-            {MHD_OPTION_CONNECTION_TIMEOUT, kHttpSilenceSeconds, nullptr}};
+        HttpDaemonOptions wanted{.flags = MHD_USE_THREAD_PER_CONNECTION,
+                                 .connectionsMax = options_.limits.connections,
+                                 .context = this,
+                                 .onRequest = &HttpDaemon::receive,
+                                 .onRequestEnd = &HttpDaemon::forget};
         if (!options_.limits.certificate.empty()) {
-            flags |= MHD_USE_TLS;
+            wanted.flags |= MHD_USE_TLS;
             FS_TRY(certificate_, PosixDisk().readWhole(options_.limits.certificate));
             FS_TRY(key_, PosixDisk().readWhole(options_.limits.key));
-            items.push_back({MHD_OPTION_HTTPS_MEM_CERT, 0, certificate_.data()});
-            items.push_back({MHD_OPTION_HTTPS_MEM_KEY, 0, key_.data()});
-            items.push_back({MHD_OPTION_HTTPS_PRIORITIES, 0, ciphers_.data()});
+            wanted.items = {{MHD_OPTION_HTTPS_MEM_CERT, 0, certificate_.data()},
+                            {MHD_OPTION_HTTPS_MEM_KEY, 0, key_.data()},
+                            {MHD_OPTION_HTTPS_PRIORITIES, 0, ciphers_.data()}};
         }
-        // The daemon closes its descriptor.
-        items.push_back(
-            {MHD_OPTION_LISTEN_SOCKET, fcntl(socket.get(), F_DUPFD_CLOEXEC, 0), nullptr});
-        items.push_back({MHD_OPTION_END, 0, nullptr});
-        daemon_ = MHD_start_daemon(flags, 0, nullptr, nullptr, &HttpDaemon::receive, this,
-                                   MHD_OPTION_NOTIFY_COMPLETED, &HttpDaemon::forget, nullptr,
-                                   MHD_OPTION_ARRAY, items.data(), MHD_OPTION_END);
+        daemon_ = startHttpDaemon(socket, std::move(wanted));
         if (daemon_ != nullptr) return {};
         return Error{Errc::kInvalid, "--http-listen: the server cannot start"}.withAdvice(
             "check that --pg-cert and --pg-key are PEM files");
@@ -274,7 +261,7 @@ private:
     Bytes certificate_;
     Bytes key_;
     std::string ciphers_ = "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1";
-    MHD_Daemon* daemon_ = nullptr;
+    HttpDaemonHandle daemon_{nullptr, MHD_stop_daemon};
     std::atomic<CatalogAccess*> catalog_{nullptr};
     ViewStore* deployed_ = nullptr;
     std::atomic<bool> isStopping_{false};
