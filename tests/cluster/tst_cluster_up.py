@@ -11,8 +11,11 @@ import socket
 import subprocess
 import time
 import unittest
+import urllib.request
+from base64 import b64encode
 
 from partitioned import NatsOrders
+from postgres import BIN
 from program import PROGRAM, ProgramTest, reserve_port, rows_of
 
 QUERY = "SELECT customer, count(*) AS orders, sum(total) AS spent FROM orders GROUP BY customer;"
@@ -121,6 +124,55 @@ class ClusterUp(ProgramTest):
         # The job's relative path still starts where the cluster was created.
         self.finish_up(self.start_up("--data", self.cluster, folder=self.folder / "orders"))
         self.assert_results(self.orders)
+
+    def push(self, host, port, number):
+        """Whether the machine has stored the row."""
+        password = self.read("foreshard-cluster/pgpass").strip().split(":")[-1]
+        request = urllib.request.Request(
+            f"http://{host}:{port}/tables/t", json.dumps({"n": number}).encode(),
+            {"Content-Type": "application/json", "Idempotency-Key": str(number),
+             "Authorization": "Basic " + b64encode(f"operator:{password}".encode()).decode()})
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with contextlib.suppress(OSError), direct.open(request, timeout=120) as reply:
+            return reply.status == 200
+        return False
+
+    def test_the_printed_address_survives_a_machine_and_a_restart_keeps_the_listeners(self):
+        def start(*flags):
+            done = self.call("start", *flags)
+            return re.search(r"SQL: +(.*)", done.stdout)[1], done.stderr
+
+        def await_answer(command, statement, answer):
+            words = command.replace(" psql ", f" {BIN}/psql ") + " -XAtq -v ON_ERROR_STOP=1"
+            self.wait_for(lambda: subprocess.run(
+                words, shell=True, input=statement, capture_output=True, text=True,
+                timeout=120).stdout == f"{answer}\n")
+
+        port, total = reserve_port(), "SELECT sum(n) FROM t"
+        printed, _ = start("--http-listen", f"127.0.0.1:{port}")
+        hosts = re.search(r" -h (\S+)", printed)[1]
+        self.assertEqual(hosts, "127.0.0.1,127.1.0.1,127.2.0.1")
+        await_answer(printed, "CREATE TABLE t (n int PRIMARY KEY); INSERT INTO t VALUES (1);"
+                     + total, 1)
+
+        os.kill(self.processes()["m0"], signal.SIGKILL)
+        self.wait_for(lambda: "m0" not in self.processes())
+        await_answer(printed, "INSERT INTO t VALUES (2) ON CONFLICT DO NOTHING;" + total, 3)
+        self.wait_for(lambda: self.push("127.2.0.1", port, 4))
+
+        again, warnings = start("--pg-listen", f"127.0.0.1:{reserve_port()}")
+        self.assertEqual(again, printed)
+        self.assertIn("--pg-listen is not applied", warnings)
+        self.wait_for(lambda: self.push("127.0.0.1", port, 8))
+        await_answer(printed.replace(hosts, "127.0.0.1"), total, 15)
+
+        self.down()
+        self.assertEqual(start()[0], printed)
+        self.wait_for(lambda: self.push("127.1.0.1", port, 16))
+        await_answer(printed, total, 31)
+        self.down()
+        start("--http-listen", "off")
+        self.assertRaises(ConnectionRefusedError, socket.create_connection, ("127.0.0.1", port))
 
     def test_a_start_that_is_interrupted_during_a_join_resumes(self):
         process = self.start_up("--sql", "job.sql")

@@ -150,7 +150,7 @@ std::string dataArgument(const UpFlags& flags, const LocalFolder& folder)
 
 // Scripts may run the lines of `cluster up`, so these keep their spelling and name their folders.
 std::string nextCommands(const UpFlags& flags, const LocalFolder& folder,
-                         const MachineFolder& machine)
+                         const MachineFolder& machine, std::uint32_t machines)
 {
     const bool isOlder = flags.isOlderSpelling;
     const std::string data =
@@ -165,7 +165,7 @@ std::string nextCommands(const UpFlags& flags, const LocalFolder& folder,
     const std::string sql =
         !login ? ""
                : "  SQL:      PGPASSFILE=" + quotedForShell(LocalLogin::passwordFile(folder))
-                     + " psql -h " + login->host() + " -p " + login->port() + " -U "
+                     + " psql -h " + login->hosts(machines) + " -p " + login->port() + " -U "
                      + LocalLogin::kUser + " foreshard\n";
     return "The cluster is running. Its logs are in " + folder.path + ".\n" + sql
            + "  Status:   foreshard " + (isOlder ? "cluster status" : "status") + data + '\n' + use
@@ -235,7 +235,8 @@ void addUpOptions(CLI::App& command, UpFlags& flags)
     addOption(command, "--pg-listen ADDRESS:PORT", flags.pgListen,
               "accept PostgreSQL clients on this loopback address (default: a free port)");
     addOption(command, "--http-listen ADDRESS:PORT", flags.httpListen,
-              "accept rows as POST /tables/NAME on this loopback address");
+              "accept rows as POST /tables/NAME on this loopback address, or off (default: as at "
+              "the last start)");
     command.add_flag("--keep-failing", flags.keepsFailing,
                      "only warn if a partition fails, so that its job can be replaced");
     command.add_flag("--ignore-refusals", flags.job.ignoreRefusals,
@@ -300,7 +301,8 @@ Status clusterUp(UpFlags& flags)
     }
     FS_TRY(const MachineFolder machine,
            startLocalCluster(folder, stored ? nullptr : &*fresh, flags.natsServer, controls));
-    writeOut(nextCommands(flags, folder, machine));
+    const std::uint32_t machines = stored ? stored->layout.machines : fresh->machines;
+    writeOut(nextCommands(flags, folder, machine, machines));
     return {};
 }
 

@@ -46,6 +46,7 @@ public:
 
     Result<MachineFolder> run()
     {
+        FS_TRY_STATUS(prepareListeners());
         std::vector<std::uint32_t> newcomers;
         for (std::uint32_t index = 0; index < stored_.layout.machines; ++index) {
             const std::string name = LocalFolder::machineName(index);
@@ -63,6 +64,11 @@ public:
         // The leader may still list a killed process as up, so every machine has to answer.
         for (const std::uint32_t index : indexes_)
             FS_TRY_STATUS(launcher_.await([&] { return checkStatus(index); }));
+        // Only an address that has worked is kept for later starts.
+        if (hasLogin() && httpAddress_ != login_.httpAddress) {
+            login_.httpAddress = httpAddress_;
+            FS_TRY_STATUS(login_.store(folder_));
+        }
         return folder_.machine(indexes_.front());
     }
 
@@ -73,36 +79,68 @@ private:
         members_.push_back(member);
         const LocalService service = folder_.machineService(index);
         FS_TRY(const std::optional<pid_t> running, service.runningProcess());
-        const bool isFirst = indexes_.size() == 1;
-        if (running && isFirst && !(controls_.pgListen + controls_.httpListen).empty())
-            controls_.warn(std::string(controls_.pgListen.empty() ? "--http-listen" : "--pg-listen")
-                           + " is not applied: " + service.name
-                           + " is already running: run `foreshard stop` first");
         if (running) return {};
         std::vector<std::string> command{commandLineProgram(), "serve", "--data",
                                          folder_.machine(index).path};
-        if (isFirst) FS_TRY_STATUS(addClientFlags(command));
+        // If machine 0 has left the cluster, the next one takes its addresses.
+        addClientFlags(indexes_.size() == 1 ? 0 : index, command);
         const std::uint32_t machines = stored_.layout.machines;
         if (index == 0 && !stored_.roster.awaitsJob && !folder_.hasJoined(machines - 1))
             command.insert(command.end(), {"--await-machines", std::to_string(machines)});
         return launcher_.startMachine(service, std::move(command));
     }
 
-    Status addClientFlags(std::vector<std::string>& command)
+    bool hasLogin() const { return !login_.address.empty(); }
+
+    Status prepareListeners()
     {
-        std::string address = controls_.pgListen;
-        const bool lacksLogin =
-            !address.empty() && environmentValue("FORESHARD_PG_PASSWORD").empty();
-        if (stored_.roster.awaitsJob || controls_.servesSql || !controls_.httpListen.empty()
-            || lacksLogin || LocalLogin::read(folder_)) {
-            FS_TRY(login_, LocalLogin::prepare(folder_, address));
-            address = login_.address;
-            command.insert(command.end(), {"--pg-operators", LocalLogin::operatorsFile(folder_)});
+        if (std::optional<LocalLogin> stored = LocalLogin::read(folder_))
+            login_ = std::move(*stored);
+        httpAddress_ = controls_.httpListen.empty() ? login_.httpAddress : controls_.httpListen;
+        if (httpAddress_ == "off") httpAddress_.clear();
+        for (std::uint32_t index = 0; index < stored_.layout.machines; ++index) {
+            FS_TRY(const auto process, folder_.machineService(index).runningProcess());
+            if (!process) continue;
+            keepStoredListeners(index);
+            return {};
         }
-        if (!address.empty()) command.insert(command.end(), {"--pg-listen", address});
-        if (!controls_.httpListen.empty())
-            command.insert(command.end(), {"--http-listen", controls_.httpListen});
+        const bool lacksLogin =
+            !controls_.pgListen.empty() && environmentValue("FORESHARD_PG_PASSWORD").empty();
+        if (stored_.roster.awaitsJob || controls_.servesSql || !httpAddress_.empty() || lacksLogin
+            || hasLogin()) {
+            FS_TRY(login_, LocalLogin::prepare(folder_, controls_.pgListen));
+        }
         return {};
+    }
+
+    // Machines that start beside running ones take the stored ports, so that clients find them all.
+    void keepStoredListeners(std::uint32_t firstRunning)
+    {
+        const auto refuse = [&](const std::string& flag) {
+            controls_.warn(flag + " is not applied: " + folder_.machineService(firstRunning).name
+                           + " is already running: run `foreshard stop` first");
+        };
+        const bool isFirstRunning = firstRunning == 0;
+        if (!controls_.pgListen.empty() && controls_.pgListen != login_.address
+            && (hasLogin() || isFirstRunning || environmentValue("FORESHARD_PG_PASSWORD").empty()))
+            refuse("--pg-listen");
+        const bool mayOpenHttp = hasLogin() && login_.httpAddress.empty() && !isFirstRunning;
+        if (httpAddress_ == login_.httpAddress || mayOpenHttp) return;
+        refuse("--http-listen");
+        httpAddress_ = login_.httpAddress;
+    }
+
+    void addClientFlags(std::uint32_t index, std::vector<std::string>& command) const
+    {
+        const auto add = [&](const char* flag, const std::string& first) {
+            if (!first.empty())
+                command.insert(command.end(), {flag, LocalLogin::addressOfMachine(first, index)});
+        };
+        if (hasLogin())
+            command.insert(command.end(), {"--pg-operators", LocalLogin::operatorsFile(folder_)});
+        if (hasLogin() || !environmentValue("FORESHARD_PG_PASSWORD").empty())
+            add("--pg-listen", hasLogin() ? login_.address : controls_.pgListen);
+        add("--http-listen", httpAddress_);
     }
 
     // Asks the leader until it answers.
@@ -200,6 +238,7 @@ private:
     std::vector<Machine> members_;        // the same machines
     std::vector<ReservedPort> ports_;
     LocalLogin login_;
+    std::string httpAddress_;
     std::optional<std::chrono::steady_clock::time_point> spreadBy_;
     bool warned_ = false;
 };

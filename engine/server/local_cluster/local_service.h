@@ -16,10 +16,10 @@ struct LocalControls {
     Nanos timeout{0};
     std::function<void(const std::string&)> warn;
     std::function<bool()> stopAsked;  // does not wait
-    std::string pgListen = {};        // for the first machine
+    std::string pgListen = {};        // of the first machine; empty: as stored
     bool keepsFailing = false;        // a failing partition does not fail the start
-    std::string httpListen = {};      // for the first machine
-    bool servesSql = false;           // the first machine has a PostgreSQL port even with a job
+    std::string httpListen = {};      // of the first machine, or "off"; empty: as stored
+    bool servesSql = false;           // the machines have a PostgreSQL port even with a job
     // Whether a partition's problem would remain however long the start waited. May be empty.
     std::function<bool(const std::string&)> isPermanent = {};
 };
