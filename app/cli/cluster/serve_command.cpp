@@ -155,8 +155,8 @@ void addServeCommand(CLI::App& app, int&)
     addOption(*command, "--producers ENDPOINT", machine.producers,
               "listen for producers on this address instead of the one in the zmq: source");
     addOption(*command, "--metrics ADDRESS:PORT", flags->metrics,
-              "serve /healthz and /readyz on this address, and Prometheus /metrics while this "
-              "machine is the leader");
+              "serve /healthz, /readyz and Prometheus /metrics on this address; the leader has the "
+              "metrics of the jobs");
     command->add_flag("--no-deploy", machine.refusesTasks,
                       "do not let consoles and ctl deploy, roll back, back up or pause the job");
     addPgOptions(*command, flags->serving);

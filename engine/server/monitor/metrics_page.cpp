@@ -56,13 +56,10 @@ std::string labelOf(BytesView text)
     return printable(text.substr(text.size() - std::min(text.size(), kLabelBytesMax)));
 }
 
-void addProcess(Families& out, const ProcessFacts& process)
+void addProcess(Families& out, const ProcessFacts& process, bool hasLeader)
 {
     out.add("foreshard_build_info", "The version of the program.", 1,
             {{"version", process.version}});
-    for (const char* state : kNames<EngineState>)
-        out.add("foreshard_state", "1 for the engine's current state.",
-                named<EngineState>(state) == process.state, {{"state", state}});
     out.add("foreshard_heartbeat_timestamp_seconds", "When control and edge last responded.",
             seconds(process.heartbeatMs));
     out.add("process_start_time_seconds", "When the engine last started or restarted.",
@@ -70,6 +67,14 @@ void addProcess(Families& out, const ProcessFacts& process)
     out.add("process_cpu_seconds_total", "Processor time of all threads.",
             toSeconds(Nanos{process.stats.cpuNanos}));
     out.add("process_resident_memory_bytes", "Resident memory.", process.stats.rssBytes);
+    out.add("foreshard_raft_has_leader", "1 while the control log has a leader.", hasLeader);
+}
+
+void addState(Families& out, EngineState current)
+{
+    for (const char* state : kNames<EngineState>)
+        out.add("foreshard_state", "1 for the engine's current state.",
+                named<EngineState>(state) == current, {{"state", state}});
 }
 
 void addIntervalGain(Families& out, const IntervalGain& gain)
@@ -405,11 +410,19 @@ void addDiagnosis(Families& out, const ClusterSnapshot& snapshot)
 
 }  // namespace
 
+std::string followerMetricsPage(const ProcessFacts& process, bool hasLeader)
+{
+    Families out;
+    addProcess(out, process, hasLeader);
+    return out.text();
+}
+
 std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snapshot)
 {
     Families out;
-    addProcess(out, process);
-    out.add("foreshard_raft_has_leader", "1 while the control log has a leader.", snapshot.seq > 0);
+    addProcess(out, process, snapshot.seq > 0);
+    // A cluster without a deployed job has no worker to wait for.
+    addState(out, snapshot.job.phase == JobPhase::kNoJob ? EngineState::kRunning : process.state);
     for (const PartitionSnapshot& partition : snapshot.partitions)
         addPartition(out, partition);
     for (const CatalogEntry& entry : snapshot.catalog)

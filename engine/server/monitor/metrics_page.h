@@ -21,5 +21,7 @@ struct ProcessFacts {
 
 // `snapshot` is empty while there is no control.
 std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snapshot);
+// Of a machine that does not lead its cluster, and so has no snapshot. Omits the state.
+std::string followerMetricsPage(const ProcessFacts& process, bool hasLeader);
 
 }  // namespace foreshard

@@ -69,11 +69,7 @@ void MetricsServer::publish(const std::string& page)
     page_ = {MHD_HTTP_OK, page};
 }
 
-void MetricsServer::withdraw()
-{
-    const std::lock_guard lock(mutex_);
-    page_ = {MHD_HTTP_SERVICE_UNAVAILABLE, "The partition runs on another machine.\n"};
-}
+bool MetricsServer::knowsLeader() const { return Clock::now() - leaderHeard_.load() <= kReadyFor; }
 
 void MetricsServer::setNotReady(std::string why)
 {
@@ -100,7 +96,7 @@ MetricsServer::Answer MetricsServer::answerTo(std::string_view method, std::stri
 {
     constexpr const char* kAdvice = "Use GET /metrics.\n";
     if (method != "GET" && method != "HEAD") return {MHD_HTTP_NOT_IMPLEMENTED, kAdvice};
-    if (path == "/readyz" && Clock::now() - leaderHeard_.load() > kReadyFor)
+    if (path == "/readyz" && !knowsLeader())
         return {MHD_HTTP_SERVICE_UNAVAILABLE, "No leader is known.\n"};
     const std::lock_guard lock(mutex_);
     if (path == "/readyz" && !notReady_.empty())

@@ -23,10 +23,10 @@ public:
 
     // Any thread. Until the first page the answer is 503.
     void publish(const std::string& page);
-    // Any thread. The answer is 503 again.
-    void withdraw();
     // Any thread. /readyz succeeds for a few seconds after each call; /healthz always does.
     void leaderHeard() { leaderHeard_ = std::chrono::steady_clock::now(); }
+    // Any thread. True in those seconds.
+    bool knowsLeader() const;
     // Any thread. /readyz fails with this sentence unless it is empty.
     void setNotReady(std::string why);
 

@@ -323,14 +323,12 @@ private:
         if (options_.metrics != nullptr && runsWorkers)
             options_.metrics->setNotReady(machine_->agent().whyNotReady());
         std::optional<ClusterSnapshot> snapshot = machine_->snapshot();
-        if (options_.metrics != nullptr && snapshot) {
-            const ProcessFacts process{programVersion(), snapshot->state, startedMs,
-                                       strand_.wallNow(), readProcessStats()};
-            options_.metrics->publish(metricsPage(process, *snapshot));
-        } else if (options_.metrics != nullptr && rules().engineManagesNodes) {
-            options_.metrics->withdraw();
-        } else if (options_.metrics != nullptr) {
-            options_.metrics->publish("# The leader reports the cluster's metrics.\n");
+        if (MetricsServer* const metrics = options_.metrics; metrics != nullptr) {
+            const ProcessFacts process{programVersion(),
+                                       snapshot ? snapshot->state : EngineState::kStarting,
+                                       startedMs, strand_.wallNow(), readProcessStats()};
+            metrics->publish(snapshot ? metricsPage(process, *snapshot)
+                                      : followerMetricsPage(process, metrics->knowsLeader()));
         }
         if (keeper_ != nullptr) history_.tick(machine_->door().roster(), *keeper_, leads_);
         if (!stopping_) services_.alerts->tick(std::move(snapshot), leads_);

@@ -159,6 +159,8 @@ class PartitionsTest(PartitionedTest):
         self.assertEqual(*[[(one["epoch"], one["restores"]) for one in status["partitions"]]
                            for status in (before, after)])
         self.wait_for(lambda: get(edge, "/readyz")[0] == 200)
+        for machine in edge, controls[1]:  # one of them is a follower
+            self.wait_for(lambda: "\nforeshard_raft_has_leader 1" in get(machine, "/metrics")[1])
 
         self.assertNotIn("keys allow", "".join(one.said() for one in self.machines))
         controls[1].end()
@@ -167,6 +169,7 @@ class PartitionsTest(PartitionedTest):
         self.assert_as_alone()
         self.wait_for(lambda: get(edge, "/readyz")[0] == 503)
         self.assertEqual(get(edge, "/healthz")[0], 200)
+        self.wait_for(lambda: "\nforeshard_raft_has_leader 0" in get(edge, "/metrics")[1])
         self.assertEqual(self.all_workers(), workers)
 
     def test_a_worker_restarts_after_an_operator_crash(self):
