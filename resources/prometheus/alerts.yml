@@ -91,6 +91,22 @@ groups:
         annotations:
           summary: "The sink is not accepting output."
           description: "The output is retained. Run `foreshard ctl status` to see the cause."
+      - alert: ForeshardJobDown
+        expr: foreshard_job_up == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The job of the view or sink {{ $labels.name }} is down or has a problem."
+          description: "Run `foreshard ctl jobs` to see the cause."
+      - alert: ForeshardJobFallsBehind
+        expr: >-
+          min_over_time(foreshard_job_lag_seconds[5m]) > 10 +
+          max_over_time(foreshard_job_lag_seconds[5m] offset 10m)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The lag of the view or sink {{ $labels.name }} is growing."
+          description: "Run `foreshard ctl jobs` to see its lag and its machines."
       - alert: ForeshardNoCheckpoints
         expr: foreshard_replay_bytes > 0 and increase(foreshard_checkpoints_total[10m]) == 0
         for: 5m

@@ -103,6 +103,22 @@ tests:
         exp_samples: [{labels: '{alertname="ForeshardSinkProblem",instance="ill"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'foreshard_job_up{instance="well",name="s"}', values: 1x39 0}
+      - {series: 'foreshard_job_up{instance="ill",name="s"}', values: 1x35 0x4}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="ForeshardJobDown",instance="ill"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'foreshard_job_lag_seconds{instance="well",name="s"}', values: 1+0.01x40}
+      - {series: 'foreshard_job_lag_seconds{instance="ill",name="s"}', values: 0+30x40}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="ForeshardJobFallsBehind",instance="ill"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'foreshard_replay_bytes{instance="well"}', values: 0x40}
       - {series: 'foreshard_replay_bytes{instance="ill"}', values: 9x40}
       - {series: 'foreshard_checkpoints_total{instance="well"}', values: 5x40}

@@ -98,6 +98,8 @@ class Monitoring(ProgramTest):
         named = named.replace("foreshard_partition_load_ratio[", "[")
         # Only a SQL job has this one; tst_stage_status checks it.
         named = named.replace("foreshard_stage_failed_rows >", ">")
+        # Only the jobs of the catalog have these; tst_many_jobs checks them.
+        named = re.sub(r"foreshard_job_(up|lag_seconds)\b", "", named)
         for expression in asked + re.findall(r"\b(?:foreshard|process)_\w+(?:{.*?})?", named):
             filled = expression.replace("$instance", self.address).replace("$__rate_interval", "1m")
             with self.subTest(expression):

@@ -5,10 +5,13 @@ import itertools
 import json
 import signal
 import threading
-import unittest
+import unittest.mock
 
 import psycopg
 from catalog_cluster import JobsTest
+from machines import Machine
+from program import reserve_port
+from tst_monitoring import get
 
 TOTALS = "SELECT writer, count(*), sum(n) FROM events GROUP BY writer"
 
@@ -66,6 +69,18 @@ class EventsTest(JobsTest):
 
 
 class ManyJobs(EventsTest):
+    def setUp(self):
+        start = Machine.start
+        self.enterContext(unittest.mock.patch.object(Machine, "start", lambda one, *more: start(
+            one, *more, "--metrics", one.host.at("metrics"))))
+        super().setUp()
+
+    def await_series(self, *beginnings):
+        def is_published():
+            pages = "".join(get(one.host.at("metrics"), "/metrics") for one in self.machines)
+            return all(f"\n{beginning}" in pages for beginning in beginnings)
+        self.wait_for(is_published)
+
     def progress(self, writers):
         before = [writer.sent for writer in writers]
         self.wait_for(lambda: all(one.sent > sent + 20 for one, sent in zip(writers, before)))
@@ -97,6 +112,13 @@ class ManyJobs(EventsTest):
         self.assertEqual(stopped.end(signal.SIGTERM), 0)
         self.await_running()
         self.assert_exact(writers, ["early", "divided", "late"], ["copy"])
+
+        # The alerting rules rely on these series.
+        self.rows("CREATE SINK down FROM events WITH (connector = 'postgres', "
+                  f"url = 'postgres://app@127.0.0.1:{reserve_port()}/shop')")
+        self.await_series('foreshard_job_up{name="down"} 0', 'foreshard_job_up{name="early"} 1',
+                          'foreshard_job_lag_seconds{name="early"} ',
+                          'foreshard_state{state="running"} 1')
 
     def stored_bytes(self):
         return sum(path.stat().st_size for path in
