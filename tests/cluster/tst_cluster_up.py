@@ -174,6 +174,19 @@ class ClusterUp(ProgramTest):
         start("--http-listen", "off")
         self.assertRaises(ConnectionRefusedError, socket.create_connection, ("127.0.0.1", port))
 
+    def test_a_machine_without_the_role_control_takes_rows_and_refuses_definitions(self):
+        printed = re.search(r"SQL: +(.*)", self.call("start", "--machines", 2).stdout)[1]
+
+        def run(host, statement):
+            words = printed.replace(" psql -h 127.0.0.1,127.1.0.1 ", f" {BIN}/psql -h {host} ")
+            return subprocess.run(words + " -XAtq", shell=True, input=statement,
+                                  capture_output=True, text=True, timeout=120)
+
+        self.assertEqual(run("127.0.0.1", "CREATE TABLE t (n int PRIMARY KEY)").stderr, "")
+        self.wait_for(lambda: run("127.1.0.1", "INSERT INTO t VALUES (1) ON CONFLICT DO NOTHING;"
+                                  "TABLE t").stdout == "1\n")
+        self.assertIn("lacks the role control", run("127.1.0.1", "DROP TABLE t").stderr)
+
     def test_a_start_that_is_interrupted_during_a_join_resumes(self):
         process = self.start_up("--sql", "job.sql")
         while not (self.cluster / "m1").exists() and process.poll() is None:

@@ -106,10 +106,11 @@ Status StatementScope::checkUnreserved(const ObjectPlace& place, ObjectKind kind
 Status StatementScope::checkMayDefine() const
 {
     if (!cluster.host().refusesChanges) return {};
-    return sql::withState(
-        SqlState::kInsufficientPrivilege,
-        Error{Errc::kInvalid, "this machine does not change the catalog: it runs with --no-deploy"}
-            .withAdvice("connect to another machine"));
+    return sql::withState(SqlState::kInsufficientPrivilege,
+                          Error{Errc::kInvalid,
+                                "this machine does not change the catalog: it runs with "
+                                "--no-deploy, or lacks the role control"}
+                              .withAdvice("connect to another machine"));
 }
 
 Result<SelectedRows> StatementScope::select(const Tokens& query, bool withRows) const

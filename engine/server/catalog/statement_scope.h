@@ -33,7 +33,7 @@ struct StatementScope {
     // Fails if a view of the deployed job or a schema of the server has the name.
     Status checkUnreserved(const ObjectPlace& place, ObjectKind kind, const Token& at) const;
 
-    // Fails on a machine with --no-deploy.
+    // Fails on a machine with --no-deploy, and on one without the role control.
     Status checkMayDefine() const;
     Result<SelectedRows> select(const Tokens& query, bool withRows = true) const;
     Status edit(CatalogEdit change) const

@@ -81,7 +81,7 @@ catalog::ClusterCatalog::Host HostedJobs::hostOfCatalog()
     host.prepare = std::bind_front(prepareCatalogJob, std::cref(options_));
     host.retune = std::bind_front(retuneCatalogJob, std::cref(options_));
     if (options_.pgServer != nullptr) host.viewBytesMax = options_.pgServer->viewBytesMax();
-    host.refusesChanges = options_.refusesTasks;
+    host.refusesChanges = options_.refusesTasks || !self_.is(MachineRole::kControl);
     host.machineFolder = options_.folder.path;
     return host;
 }
