@@ -98,6 +98,8 @@ class Monitoring(ProgramTest):
         named = named.replace("foreshard_partition_load_ratio[", "[")
         # Only a SQL job has this one; tst_stage_status checks it.
         named = named.replace("foreshard_stage_failed_rows >", ">")
+        # Only the jobs of the catalog have these; tst_many_jobs checks them.
+        named = re.sub(r"foreshard_job_(up|lag_seconds)\b", "", named)
         for expression in asked + re.findall(r"\b(?:foreshard|process)_\w+(?:{.*?})?", named):
             filled = expression.replace("$instance", self.address).replace("$__rate_interval", "1m")
             with self.subTest(expression):
@@ -137,9 +139,11 @@ class Monitoring(ProgramTest):
         for request in 25 * [b"", b"GET /met", bytes(9000), b"GET /metrics HTTP/1.1\r\n\r\n"]:
             client(request)
         self.assertEqual(first.recv(1), b"")
-        for request, code in {b"GET /../etc/passwd HTTP/1.0": b"404", b"GET ": b"404", b"": b"501",
-                              b"\xff\0": b"501", b"HEAD /metrics?a=b HTTP/1.1": b"200"}.items():
+        for request, code in {b"GET /../etc/passwd HTTP/1.0": b"404", b"GET ": b"400",
+                              b"POST /metrics HTTP/1.1": b"501",
+                              b"HEAD /metrics?a=b HTTP/1.1": b"200"}.items():
             self.assertEqual(client(request + b"\r\n\r\n").recv(12), b"HTTP/1.1 " + code)
+        self.assertEqual(client(b"\xff\0\r\n\r\n").recv(12), b"")
         self.assertTrue(self.series())
         engine.terminate()
         self.assertEqual(engine.wait(30), 0)
