@@ -2567,8 +2567,8 @@
     <message><source>release one first</source><translation>Geben Sie zuerst einen frei</translation></message>
     <message><source>{actor} has read-only access: this key has the role viewer</source><translation>{actor} darf nur lesen: Dieser Schlüssel hat die Rolle viewer</translation></message>
     <message><source>use a key with the role operator</source><translation>Verwenden Sie einen Schlüssel mit der Rolle operator</translation></message>
-    <message><source>the cluster still writes data format 2</source><translation>Der Cluster schreibt noch Datenformat 2</translation></message>
-    <message><source>upgrade every machine first</source><translation>Aktualisieren Sie zuerst alle Maschinen</translation></message>
+    <message><source>the cluster's data format is not converted yet</source><translation>Das Datenformat des Clusters ist noch nicht umgewandelt</translation></message>
+    <message><source>start every machine with this version</source><translation>Starten Sie jede Maschine mit dieser Version</translation></message>
     <message><source>the shard map is at version {version}, not {expected}: it has changed</source><translation>Die Shard-Zuordnung hat Version {version} statt {expected}</translation></message>
     <message><source>review the change and try again</source><translation>Prüfen Sie die Änderung, und versuchen Sie es erneut</translation></message>
     <message><source>the partition table has changed</source><translation>Die Partitionstabelle hat sich geändert</translation></message>

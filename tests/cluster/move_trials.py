@@ -2,7 +2,7 @@
 
 `./dev cluster Move...` runs one. Variables: FORESHARD_MEGABYTES of state in the partition,
 FORESHARD_RUNS, and FORESHARD_CAP, the share of a processor that each machine gets.
-MoveUpgrade needs FORESHARD_OLD, the path of a foreshard of data format 3 or 4.
+MoveUpgrade needs FORESHARD_OLD, the path of a foreshard of data format 5.
 """
 import itertools
 import json
@@ -186,7 +186,7 @@ class MoveUpgrade(MovingTest):
         self.program = pathlib.Path(asked("OLD", "")).resolve()
         self.start_job(("edge", "edge", "edge", "node"), partitions=4)
         old_format = self.running()["data_format"]
-        self.assertIn(old_format, (3, 4))
+        self.assertEqual(old_format, 5)
         for machine in self.machines:
             self.assertEqual(self.running()["data_format"], old_format)
             self.assertEqual(machine.end(signal.SIGTERM), 0, machine.said()[-2000:])

@@ -10,16 +10,14 @@ import json
 import os
 import pathlib
 import random
-import shutil
 import signal
 import statistics
-import subprocess
 import sys
 import time
 import unittest
 
 from hosts import has_namespaces
-from machines import REVIEWS, ClusterTest, Feed, Machine, delayed, is_live
+from machines import REVIEWS, ClusterTest, Feed, delayed, is_live
 from program import PROGRAM
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -339,17 +337,13 @@ class Throughput(Trial):
         self.compare("three nodes and edges, --ack replicated", ["edge,node"] * 3, True)
 
 
-@unittest.skipUnless(asked("OLD", ""), "FORESHARD_OLD names no earlier program")
+@unittest.skipUnless(asked("OLD", ""), "FORESHARD_OLD names no program of format 5")
 class Upgrade(ClusterTest):
     """On the loopback, so it needs no root."""
 
     def restart(self, machine, program):
         if machine.runs():
             self.assertEqual(machine.end(signal.SIGTERM), 0, machine.said()[-2000:])
-        if machine.command[0] == self.program:
-            backup = machine.data.with_suffix(".old")
-            shutil.rmtree(backup, ignore_errors=True)
-            shutil.copytree(machine.data, backup, ignore=shutil.ignore_patterns("*.sock"))
         machine.command[0] = program
         machine.start()
         self.whole()
@@ -361,26 +355,6 @@ class Upgrade(ClusterTest):
             return done.returncode == 0 and json.loads(done.stdout)["data_format"]
         return self.wait_for(answer)
 
-    def assert_old_program_is_refused(self, machine):
-        machine.command[0] = self.program
-        self.assertEqual(machine.start().process.wait(60), 2)
-        self.wait_for(lambda: "written by another version" in machine.said())
-        # As if it had missed the switch.
-        current = machine.data.rename(machine.data.with_suffix(".new"))
-        machine.data.with_suffix(".old").rename(machine.data)
-        machine.start()
-        refusal = f"{machine.name} cannot take part in the cluster"
-        self.wait_for(lambda: any(refusal in one.said() for one in self.machines))
-        self.goes_on(without=[machine])
-        machine.end()
-        shutil.rmtree(machine.data)
-        current.rename(machine.data)
-        late = Machine(self.hosts(1)[0], "late", "node", self.program)
-        joined = late.call("cluster", "join", "--token", "-", *late.identity(), input=self.token,
-                           check=False)
-        self.assertEqual(joined.returncode, 2, joined.stderr)
-        self.assertIn("the cluster writes format 6: upgrade foreshard", joined.stderr)
-
     def start_with_the_old_program(self):
         self.program = pathlib.Path(asked("OLD", "")).resolve()
         hosts = self.hosts(4)
@@ -390,7 +364,8 @@ class Upgrade(ClusterTest):
 
     def test_one_machine_at_a_time(self):
         feed = self.start_with_the_old_program()
-        old_format = self.goes_on().get("data_format", 2)
+        old_format = self.goes_on()["data_format"]
+        self.assertEqual(old_format, 5)
         first = self.machines[0]
         for machine in self.machines[1:]:
             self.restart(machine, PROGRAM)
@@ -408,24 +383,7 @@ class Upgrade(ClusterTest):
         leader.end()
         self.goes_on()
         self.assertEqual(self.format_seen_by(self.leader()), 6)
-        if old_format == 2:
-            self.assert_old_program_is_refused(leader)
         self.restart(leader, PROGRAM)
-        self.assert_exact_in_the_sink(feed)
-
-    def test_the_edges_first(self):
-        feed = self.start_with_the_old_program()
-        if self.goes_on().get("data_format", 2) >= 4:
-            self.skipTest("only a cluster that is converted switches without its nodes")
-        *edges, node = self.machines
-        for machine in reversed(edges[1:]):
-            self.restart(machine, PROGRAM)
-        self.assertEqual(edges[0].end(signal.SIGTERM), 0)
-        edges[0].command[0] = PROGRAM
-        edges[0].start()
-        self.wait_for(lambda: self.format_seen_by(edges[0]) == 6)
-        self.goes_on(without=[node])
-        self.restart(node, PROGRAM)
         self.assert_exact_in_the_sink(feed)
 
     def assert_exact_in_the_sink(self, feed):

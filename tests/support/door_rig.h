@@ -48,9 +48,7 @@ public:
     {
         MachineDoor::Heard heard;
         heard.roster = [](const Roster&) {};
-        heard.beginNode = [](NodeLife, const NodeJob&) {};
         heard.alone = [] {};
-        heard.pulse = [] { return NodePulse{}; };
         heard.asked = [](const std::string&, const std::string&, const RosterAsked&) {};
         heard.machines = [](const std::vector<MachineSnapshot>&) {};
         heard.refused = [this](const std::string& text) { refused.push_back(text); };

@@ -58,9 +58,7 @@ Status backUpTheCluster(const BackupFlags& flags)
 Status resumeTheCluster(const BackupFlags& flags)
 {
     const MachineFolder folder{flags.data};
-    FS_TRY(const Membership here, folder.read());
-    if (awaitsUpgrade(here.roster))
-        return Error{Errc::kInvalid, "no backup has stopped this cluster: it is not upgraded yet"};
+    FS_TRY_STATUS(folder.read());
     FS_TRY(const CommandReply reply,
            askLeaderThrough(folder, jobSavepointCommand(SavepointAction::kRestore, "stop")));
     say(reply.message);

@@ -3,6 +3,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/run/run_settings.h"
 #include "app/cli/run/source_verdict.h"
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/model/job/job.h"
 #include "engine/connectors/broker/broker_address.h"
@@ -36,10 +37,7 @@ Status checkHasGenerations(const InitFlags& flags, const Roster& roster)
     if (!rulesOf(roster).dividesJob && flags.roster.partitions == 0)
         return Error{Errc::kInvalid, "a new generation has partitions, which every node may run"}
             .withAdvice("add --partitions, which may be 1");
-    if (roster.dataFormat < kFirstFormatWithGenerations)
-        return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
-            .withAdvice("upgrade every machine first");
-    return {};
+    return checkIsConverted(roster);
 }
 
 // The stored plan has the shuffles of the old generation. Only reprocessing compiles the job again.
@@ -144,7 +142,8 @@ bool hasStoredRows(const std::vector<SinkUri>& stored, const Roster& before, con
 // kStale: the cluster has switched while this machine was down.
 Status checkGenerationIsCurrent(const MachineFolder& folder, const Roster& roster, Nanos patience)
 {
-    if (roster.replica.empty() || roster.dataFormat < kFirstFormatWithGenerations) return {};
+    FS_TRY_STATUS(checkIsConverted(roster));
+    if (roster.replica.empty()) return {};
     // Abandoning no generation changes nothing.
     GenerationAsked nothing;
     nothing.change.step = GenerationStep::kAbandoned;

@@ -26,8 +26,8 @@ Status checkRecoverable(const InitFlags& flags, const Roster& lost)
     if (lost.awaitsJob) return Error{Errc::kInvalid, "the cluster has no job: omit --from"};
     if (lost.replica.empty()) return refuse("the cluster has no broker");
     if (lost.settings.empty()) return refuse("this machine does not have the job's settings");
-    if (lost.dataFormat < kFirstFormatWithGenerations)
-        return refuse("the cluster writes an older data format");
+    // The partition logs of these formats have no generations, from which a job could continue.
+    if (lost.dataFormat <= 3) return refuse("the cluster writes an older data format");
     const Roster& given = flags.roster;
     if ((given.partitions != 0 && given.partitions != lost.partitions)
         || (!given.replica.empty() && given.replica != lost.replica)

@@ -8,9 +8,6 @@
 namespace foreshard {
 namespace {
 
-// An older leader would drop the invitations with its next change of the roster.
-constexpr std::uint32_t kFirstFormatWithClients = 4;
-
 PeerKey peerOfClient(const ClientInvitation& client)
 {
     return {client.isOperator ? PeerRole::kOperator : PeerRole::kViewer, client.name, client.key};
@@ -18,8 +15,6 @@ PeerKey peerOfClient(const ClientInvitation& client)
 
 Status checkNewClient(const Roster& roster, const ClientInvitation& client)
 {
-    if (roster.dataFormat < kFirstFormatWithClients)
-        return Error{Errc::kUnsupported, "invitations need data format 4: upgrade every machine"};
     const Result<PeerKey> parsed = parsePeerKey(lineOf(peerOfClient(client)));
     if (!parsed.ok() || *parsed != peerOfClient(client))
         return Error{Errc::kInvalid, "invalid name: use up to 40 letters, digits and ._-"};

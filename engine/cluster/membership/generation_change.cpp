@@ -27,10 +27,8 @@ Status prepareGeneration(Roster& roster, const GenerationAsked& asked)
 {
     const GenerationChange& change = asked.change;
     if (roster.change == change) return {};
-    if ((!rulesOf(roster).dividesJob && roster.replica.empty())
-        || roster.dataFormat < kFirstFormatWithGenerations)
-        return Error{Errc::kUnsupported,
-                     "only a cluster with a broker and upgraded machines has generations"};
+    if (!rulesOf(roster).dividesJob && roster.replica.empty())
+        return Error{Errc::kUnsupported, "only a cluster with a broker has generations"};
     if (!isValidGeneration(roster, change))
         return Error{Errc::kInvalid, "the new generation is invalid: upgrade foreshard"};
     if (asked.from != roster.generation || asked.settings != roster.settings)

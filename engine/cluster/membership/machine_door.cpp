@@ -1,7 +1,7 @@
 #include "engine/cluster/membership/machine_door.h"
 
 #include "engine/cluster/membership/client_invitations.h"
-#include "engine/cluster/membership/partition_count.h"
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/storage/consensus/raft_member.h"
 #include "engine/common/model/addresses.h"
@@ -16,13 +16,9 @@
 namespace foreshard {
 namespace {
 
-constexpr Nanos kNodeHelloEvery = 100ms;  // the heartbeat of an earlier leader's node
 constexpr Nanos kAloneFor = 15s;
-constexpr Nanos kDrainNeedsLeaderWithin = 2s;
 constexpr std::size_t kClientNameBytesMax = 512;
 constexpr std::string_view kRaft = "raft/";
-constexpr std::string_view kNode = "node/";
-constexpr char kPredictor[] = "predictor";
 constexpr char kRoster[] = "roster";
 constexpr char kHere[] = "here";  // the way from a machine to itself
 // In front of "MACHINE/CLIENT": a client of that machine with a key of its own; one at its local
@@ -62,28 +58,16 @@ std::optional<std::string> routerWay(const MachineTable& table, const Machine& s
 
 }  // namespace
 
-NodeDoor MachineDoor::nodeDoor()
-{
-    const auto send = [this](Carried carried) {
-        env_.strand.post(lifetime_.guard([this, carried = std::move(carried)]() mutable {
-            if (carried.life == hello_.life) toLeader(std::move(carried));
-        }));
-    };
-    return {this, send, &edgeAhead_};
-}
-
 MachineDoor::MachineDoor(Env& env, Options options, Heard heard)
     : env_(env), options_(std::move(options)), heard_(std::move(heard)), table_(options_.roster)
 {
     hello_.process = env.random.next() | 1U;
     hello_.version = options_.version;
-    hello_.marks = options_.marks;
-    hello_.dataFormat = kDataFormat;
 }
 
 MachineDoor::~MachineDoor()
 {
-    for (const char* name : {kMachinesDoor, kClientsDoor, kProducersDoor})
+    for (const char* name : {kMachinesDoor, kClientsDoor})
         env_.network.close(name);
 }
 
@@ -91,29 +75,20 @@ Status MachineDoor::start()
 {
     FS_TRY_STATUS(open(kMachinesDoor, env_.strand,
                        [this](const std::string& from, const SharedBytes& m) { take(from, m); }));
-    const auto passOn = [this](const char* to) {
-        return [this, to](const std::string& from, SharedBytes message) {
-            if (term_ != 0) return env_.network.send(from, to, std::move(message));
-            if (heard_.overheard && to == std::string_view(kOutsideDoor))
-                heard_.overheard(from, message);
-            toLeader({from, to, {}, std::move(message)});
-        };
+    const auto passOn = [this](const std::string& from, SharedBytes message) {
+        if (term_ != 0) return env_.network.send(from, kOutsideDoor, std::move(message));
+        if (heard_.overheard) heard_.overheard(from, message);
+        toLeader({from, kOutsideDoor, {}, std::move(message)});
     };
-    FS_TRY_STATUS(open(kClientsDoor, env_.strand, passOn(kOutsideDoor)));
-    FS_TRY_STATUS(open(kProducersDoor, env_.strand, passOn(kSourceDoor)));
+    FS_TRY_STATUS(open(kClientsDoor, env_.strand, passOn));
     tick();
     return {};
 }
 
 void MachineDoor::tick()
 {
-    if (hello_.ends && hello_.leaving) return;  // its key may be revoked at any moment
-    const Nanos period = awaitsUpgrade(table_.roster()) ? kNodeHelloEvery : kHelloEvery;
-    env_.strand.postAfter(period, lifetime_.guard([this] { tick(); }));
+    env_.strand.postAfter(kHelloEvery, lifetime_.guard([this] { tick(); }));
     const Instant now = env_.strand.now();
-    const NodePulse pulse = heard_.pulse();
-    hello_.beat = pulse.beat;
-    hello_.behind = pulse.behind;
     hello_.roster = table_.roster().version;
     hello_.sentAt = now;
     for (const Machine& machine : table_.roster().machines) {
@@ -121,8 +96,6 @@ void MachineDoor::tick()
             say(dialedName(machine), hello_);
     }
     if (leader_.heard == Instant{}) leader_.heard = now;
-    if (drained_ && now - leader_.heard > kDrainNeedsLeaderWithin)
-        std::exchange(drained_, {})(false);
     if (now - leader_.heard > kAloneFor) {
         leader_.heard = now;
         heard_.alone();
@@ -135,17 +108,9 @@ void MachineDoor::tick()
     heard_.machines(table_.snapshot(term_ != 0 ? options_.self.key : leader_.key, now));
 }
 
-void MachineDoor::drain(std::function<void(bool)> done)
-{
-    hello_.leaving = true;
-    leavingSince_ = env_.strand.now();
-    drained_ = std::move(done);
-}
-
 void MachineDoor::sayFarewell()
 {
     hello_.ends = true;
-    hello_.life = {};
     const Machine* leader = machineWithKey(table_.roster(), leader_.key);
     if (leader != nullptr) say(term_ != 0 ? kHere : dialedName(*leader), hello_);
 }
@@ -229,7 +194,10 @@ void MachineDoor::take(const Machine& sender, const std::string& from, MachineBo
                        if (may) onWelcome(sender, welcome);
                        return may;
                    },
-                   [&](Carried& carried) { return onCarried(sender, std::move(carried)); },
+                   [&](Carried& carried) {
+                       return !table_.takesMessagesOf(sender)
+                              || onCarried(sender, std::move(carried));
+                   },
                    [](const auto&) { return false; }},
         body);
     if (allowed) return;
@@ -252,21 +220,12 @@ void MachineDoor::onWelcome(const Machine& sender, const Welcome& welcome)
     if (welcome.process != hello_.process) return;
     if (!welcome.roster.empty()) adopt(welcome.roster.front());
     if (welcome.term == 0 || welcome.term < leader_.term) return;
+    if (awaitsConversion(table_.roster()))
+        return heard_.refused(olderLeaderError(table_.roster(), sender.name).message);
     if (welcome.term > leader_.term) leader_ = {sender.key, welcome.term};
     if (sender.key != leader_.key) return;
     leader_.heard = env_.strand.now();
     if (heard_.led) heard_.led();
-    edgeAhead_ = leader_.clock.heard(welcome.sentAt, welcome.now, env_.strand.now()).count();
-    if (drained_ && welcome.sentAt > leavingSince_ && !welcome.draining)
-        std::exchange(drained_, {})(true);
-    if (welcome.marksCounted) hello_.marks.clear();
-    const NodeLife& now = hello_.life;
-    const bool later = welcome.life.term == welcome.term
-                       && (now.term != welcome.term || now.incarnation < welcome.life.incarnation);
-    if (!later || welcome.job.empty() || hello_.ends || !options_.self.is(MachineRole::kNode))
-        return;
-    hello_.life = welcome.life;
-    heard_.beginNode(welcome.life, welcome.job.front());
 }
 
 bool MachineDoor::onCarried(const Machine& sender, Carried carried)
@@ -294,10 +253,7 @@ bool MachineDoor::onCarried(const Machine& sender, Carried carried)
     // The rest is a leader's. One that has been deposed may not know yet.
     if (!mayLead(table_.roster(), sender)) return false;
     if (sender.key != leader_.key && carried.from != kRoster) return true;
-    if (carried.to.starts_with(kNode))
-        return carried.life != hello_.life || deliver(carried.from, mailboxOf(carried.life));
     if (carried.from == kCoordinator) return deliver(kCoordinator, kAgent);
-    if (carried.to == kPredictor) return true;  // an earlier leader then uses the measured load
     return isOutsider(carried.to) && deliver(carried.from, carried.to);
 }
 

@@ -6,17 +6,12 @@
 // Every machine dials every one with kControl, and says Hello several times a second. Replies go
 // back the way that Hello came. Raft uses the sender's own connection, and so never waits for them.
 //
-// During an upgrade, the door also connects this machine's node and producers to a leader of data
-// format 2 or 3, which runs the engine of an undivided cluster in its own process.
-//
-// Lives on the strand of its Env; Network and NodeDoor may be called on any.
-#include "engine/cluster/membership/edge_clock.h"
+// Lives on the strand of its Env; Network may be called on any.
 #include "engine/cluster/membership/machine_table.h"
 #include "engine/cluster/membership/node_port.h"
 #include "engine/common/env/env.h"
 #include "engine/control/control_options.h"
 
-#include <atomic>
 #include <functional>
 #include <map>
 #include <optional>
@@ -24,11 +19,9 @@
 
 namespace foreshard {
 
-// Where the network is to deliver what comes from other machines, from ctl and consoles, and from
-// producers.
+// Where the network is to deliver what comes from other machines, and from ctl and consoles.
 inline constexpr char kMachinesDoor[] = "door/machines";
 inline constexpr char kClientsDoor[] = "door/clients";
-inline constexpr char kProducersDoor[] = "door/producers";
 // The coordinator addresses an agent as kAgent plus the machine's name.
 inline constexpr char kCoordinator[] = "coordinator";
 inline constexpr char kAgent[] = "agent/";
@@ -42,14 +35,10 @@ public:
         Roster roster;
         std::string version;  // of the program
         std::uint32_t protocol = kProtocol;
-        std::vector<OperatorMark> marks = {};  // that earlier processes have left here
     };
     // All are called on the door's strand.
     struct Heard {
         std::function<void(const Roster&)> roster;  // a newer one
-        // An earlier leader starts the node of this machine; the marks are counted.
-        std::function<void(NodeLife, const NodeJob&)> beginNode;
-        std::function<NodePulse()> pulse;  // of that node
         std::function<void(const std::string& from, const std::string& key, RosterAsked)> asked;
         std::function<void(std::vector<MachineSnapshot>)> machines;  // ten times a second
         std::function<void(const std::string&)> refused;             // each time; who sent what
@@ -70,12 +59,8 @@ public:
     void adopt(const Roster& roster);
     void reportUsage(const MachineUsage& usage) { hello_.usage = usage; }
     void answer(const std::string& to, RosterAnswered answered);
-    // Asks an earlier leader to drain this machine's node. `done` is called once, with false if no
-    // leader answers.
-    void drain(std::function<void(bool)> done);
     // This machine is about to end: nobody has to wait for its silence.
     void sayFarewell();
-    NodeDoor nodeDoor();
     const Roster& roster() const { return table_.roster(); }
     std::vector<MachineSnapshot> machines() const { return table_.snapshot({}, env_.strand.now()); }
     Slowdowns slowdowns() const { return table_.slowdowns(env_.strand.now()); }
@@ -105,15 +90,11 @@ private:
     Heard heard_;
     MachineTable table_;
     Hello hello_;  // the next one
-    Instant leavingSince_;
-    std::function<void(bool)> drained_;
     struct Leader {
         std::string key;  // empty: none was heard yet
         Term term = 0;
-        EdgeClock clock = {};
         Instant heard = {};
     } leader_;
-    std::atomic<std::int64_t> edgeAhead_{0};
     Term term_ = 0;  // while this machine leads
     Lifetime lifetime_;
 };

@@ -63,6 +63,13 @@ Status MachineTable::checkFormat(const Machine& machine) const
     return checkReadsFormat(roster_, machine.name, peer->second.dataFormat);
 }
 
+bool MachineTable::takesMessagesOf(const Machine& machine) const
+{
+    if (!awaitsConversion(roster_)) return true;
+    const auto peer = peers_.find(machine.key);
+    return peer != peers_.end() && peer->second.dataFormat >= kDataFormat;
+}
+
 std::string MachineTable::wayTo(const Machine& machine) const
 {
     const auto peer = peers_.find(machine.key);

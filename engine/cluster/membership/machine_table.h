@@ -33,8 +33,10 @@ public:
     }
     // `format`: Hello::dataFormat.
     void reads(const Machine& machine, std::uint32_t format);
-    // kUnsupported: its last Hello named an older data format than the cluster writes.
+    // kUnsupported: its last Hello named a data format that is too old for this cluster.
     Status checkFormat(const Machine& machine) const;
+    // False while the cluster awaits its conversion, unless the machine has this program's format.
+    bool takesMessagesOf(const Machine& machine) const;
     // By which its last Hello came; empty: none did.
     std::string wayTo(const Machine& machine) const;
     std::vector<MachineSnapshot> snapshot(const std::string& leaderKey, Instant now) const;

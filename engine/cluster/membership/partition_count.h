@@ -9,17 +9,9 @@
 
 namespace foreshard {
 
-// Before this data format, the leader of an undivided cluster ran the engine in its own process.
-inline constexpr std::uint32_t kFirstFormatWithOneHost = 4;
-
 inline std::uint32_t partitionCountOf(const Roster& roster)
 {
     return std::max(1U, roster.partitions);
-}
-// Only a machine with an earlier release can run the job.
-inline bool awaitsUpgrade(const Roster& roster)
-{
-    return !rulesOf(roster).dividesJob && roster.dataFormat < kFirstFormatWithOneHost;
 }
 
 // Names the partition's checkpoint repository.

@@ -131,13 +131,12 @@ void RosterKeeper::saw(std::vector<MachineSnapshot> machines)
     }
 }
 
-void RosterKeeper::upgradeFormat(Awaited awaited)
+void RosterKeeper::upgradeFormat()
 {
-    const std::optional<Roster> next = withUpgradedFormat(*logged_, machines_, awaited);
+    const std::optional<Roster> next = withUpgradedFormat(*logged_, machines_);
     if (!next || proposing_) return;
-    const std::string who = awaited == Awaited::kAll ? "every machine" : "every edge";
-    propose(*next, [this, who, format = std::to_string(next->dataFormat)] {
-        options_.audit(who + " reads data format " + format + ": the cluster now writes it");
+    propose(*next, [this, format = std::to_string(next->dataFormat)] {
+        options_.audit("every machine reads data format " + format + ": the cluster now writes it");
     });
 }
 
@@ -183,10 +182,9 @@ void RosterKeeper::ask(const std::string& from, const std::string& key, const Ro
     if (joins != nullptr) {
         const Status reads = checkReadsFormat(*logged_, joins->machine.name, asked.dataFormat);
         if (!reads.ok()) return answer(from, {asked.id, reads.error(), {}});
-        const Error tooOld{Errc::kUnsupported,
-                           "this program cannot run partitions: upgrade foreshard on this machine"};
-        if (logged_->partitions != 0 && !asked.supportsPartitions)
-            return answer(from, {asked.id, tooOld, {}});
+    } else if (!std::holds_alternative<LeaveAsked>(asked.wish)) {
+        if (const Status converted = checkIsConverted(*logged_); !converted.ok())
+            return answer(from, {asked.id, converted.error(), {}});
     }
     const Machine* reader = machineWithKey(*next, joins != nullptr ? joins->machine.key : key);
     const RosterAnswered answered{asked.id, {}, seenBy(*next, reader)};

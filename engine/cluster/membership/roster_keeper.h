@@ -60,12 +60,11 @@ public:
     // Also stretches the election timeout.
     void setSlowdowns(Slowdowns slowdowns);
     const Slowdowns& slowdowns() const { return slowdowns_; }
-    // Switches the data format if these machines read the new one. REQUIRES: isReady().
-    void upgradeFormat(Awaited awaited = Awaited::kAll);
     // Asks another machine to lead, one that `fits` if that is set. False: none is there.
     bool handOver(const std::function<bool(const MachineSnapshot&)>& fits = {});
 
 private:
+    void upgradeFormat();
     struct Request {
         RosterWish wish;
         Instant until;

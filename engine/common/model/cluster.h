@@ -4,6 +4,7 @@
 // rules are in engine/cluster/membership.
 #include "engine/common/base/names.h"
 #include "engine/common/base/result.h"
+#include "engine/common/model/data_directory.h"
 #include "engine/common/model/rows/dead_letter.h"
 #include "engine/common/model/status/machine_snapshot.h"
 #include "engine/common/model/job/operator_spec.h"
@@ -55,8 +56,6 @@ struct Invitation {
 
 // A generation is a job with a number of partitions, and has its own logs and checkpoints
 // (docs/internals/generations.md).
-inline constexpr std::uint32_t kFirstFormatWithGenerations = 4;
-
 enum class GenerationStep : std::uint8_t {
     kNone = 0,
     kPreparing = 1,  // a client writes the next generation, and may have stopped the sources
@@ -93,7 +92,7 @@ struct Roster {
     bool localAck = false;    // the source is acknowledged before the replica has a record
     Bytes sinkSecret;         // by which a sink in another process knows every edge
     // The format in which the cluster writes frames. It never falls; 0 stands for format 2.
-    std::uint32_t dataFormat = 0;
+    std::uint32_t dataFormat = kDataFormat;
     std::uint32_t partitions = 0;  // of the generation; 0: a single-reader cluster
     // Of the `run` whose data directory the cluster has taken over.
     Bytes runSchema = {};         // its stream.schema; empty: the cluster started from scratch
@@ -154,8 +153,9 @@ struct Hello {
     bool behind = false;
     bool ends = false;                     // its last word
     std::vector<OperatorMark> marks = {};  // that earlier processes there have left
-    std::uint32_t dataFormat = 0;          // the newest that it reads; 0 stands for format 2
-    bool leaving = false;                  // about to stop: its node is to be drained
+    // The newest that it reads; 0 stands for format 2.
+    std::uint32_t dataFormat = kDataFormat;
+    bool leaving = false;  // about to stop: its node is to be drained
     MachineUsage usage = {};
 };
 // The answer.
@@ -206,8 +206,8 @@ using RosterWish =
 struct RosterAsked {
     std::uint64_t id = 0;
     RosterWish wish;
-    std::uint32_t dataFormat = 0;  // of the asking program, as in Hello
-    bool supportsPartitions = true;  // decodes as false from older programs
+    std::uint32_t dataFormat = kDataFormat;  // of the asking program, as in Hello
+    bool supportsPartitions = true;  // the previous release refuses a join without it
 };
 struct RosterAnswered {
     std::uint64_t id = 0;

@@ -1,5 +1,6 @@
 #include "engine/server/backup/cluster_backup.h"
 
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/common/env/real/files/private_file.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/job/directory/repository_binding.h"
@@ -164,9 +165,7 @@ namespace {
 Status backUpState(const ClusterBackup& request)
 {
     const Roster& roster = request.here.roster;
-    if (awaitsUpgrade(roster))
-        return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
-            .withAdvice("upgrade every machine first");
+    FS_TRY_STATUS(checkIsConverted(roster));
     if (!request.here.self.is(MachineRole::kControl) && !rulesOf(roster).nodesHaveSettings)
         return Error{Errc::kReadOnly, "this machine does not have the job's settings"}.withAdvice(
             "run the command on an edge");

@@ -14,8 +14,7 @@ Status MachineHistory::open(const MachineOptions& machine, const Roster& roster,
 {
     file_ = {DataDirectory(machine.folder.path).history(), bytesMax,
              std::bind_front(machine.log, LogLevel::kWarning)};
-    if (bytesMax == 0 || awaitsUpgrade(roster) || !createHistoryFile(file_.path, machine.log))
-        return {};
+    if (bytesMax == 0 || !createHistoryFile(file_.path, machine.log)) return {};
     strand_.emplace("fs-history").post(useBackgroundPriority);
     if (rulesOf(roster).engineManagesNodes) {
         // Creates the tables now, so that the engine and the mirror do not both try to.

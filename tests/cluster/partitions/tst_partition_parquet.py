@@ -9,7 +9,6 @@ from brokers import NatsServer
 from changing import GenerationTest
 from parquet_peers import assert_folder, needs_parquet, order_rows, orders, read_folder, write_file
 from partitioned import NatsOrders, worker_pids
-from program import PROGRAM
 
 
 @needs_parquet
@@ -78,24 +77,6 @@ class PartitionParquet(GenerationTest):
 
         self.assertIn("differs from the file", self.change("--reprocess", check=False).stderr)
         self.await_rows(order_rows(100))
-
-    @unittest.skipUnless(os.environ.get("FORESHARD_OLD"), "FORESHARD_OLD must name release 0.4.0")
-    def test_the_staging_logs_move_only_after_the_last_machine_is_upgraded(self):
-        self.program = os.path.abspath(os.environ["FORESHARD_OLD"])
-        query = f"CREATE TABLE t WITH (path = '{self.folder}/in/*.parquet'); SELECT * FROM t"
-        self.send_files()
-        self.start_cluster("--replica", f"jetstream:nats://{NatsServer(self).address}",
-                           partitions=2, query=query, sink=self.sink)
-        for machine in reversed(self.machines):
-            self.wait_for(lambda: read_folder(self.out) == order_rows(self.sent))
-            self.assertFalse((self.folder / "_foreshard.out").exists())
-            machine.end(signal.SIGTERM)
-            self.send_files()
-            machine.command[0] = PROGRAM
-            machine.start()
-        self.wait_for(lambda: len(list(self.out.glob("_foreshard/*/moved-*"))) >= 2)
-        self.send_files()
-        self.await_rows(order_rows(self.sent))
 
     def test_the_sink_continues_with_fewer_partitions(self):
         self.orders = NatsOrders(self, inputs=2, keyed=False)

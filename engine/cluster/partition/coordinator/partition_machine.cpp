@@ -1,5 +1,6 @@
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/partition/coordinator/coordinator.h"
 #include "engine/cluster/partition/coordinator/service_router.h"
 
@@ -17,8 +18,7 @@ struct PartitionMachine::Parts {
     Parts(Env& outer, Options given, PartitionWorkers& workers)
         : options(std::move(given)),
           door(outer,
-               {options.self, options.roster, options.version, options.protocol, options.marks},
-               hooks()),
+               {options.self, options.roster, options.version, options.protocol}, hooks()),
           env{outer.strand, outer.disk, door, outer.random},
           processes(workers),
           agent(std::in_place, env, options.self.name, workers, options.log),
@@ -64,8 +64,6 @@ MachineDoor::Heard PartitionMachine::Parts::hooks()
         if (roster.generation != options.roster.generation) stopOldWorkers();
         if (options.onRoster) options.onRoster(roster);
     };
-    heard.beginNode = options.beginNode;
-    heard.pulse = options.pulse;
     // Requests are repeated until the coordinator can drain a machine. But a machine may have to
     // leave before the coordinator can start.
     heard.asked = [this](const std::string& from, const std::string& key,
@@ -113,7 +111,8 @@ void PartitionMachine::Parts::followLeadership()
     if (machineWithKey(keeper->roster(), options.self.key) == nullptr) return;
     // The host has yet to call beginGeneration().
     if (keeper->roster().generation != options.roster.generation) return;
-    if (options.mayCoordinate && !options.mayCoordinate(*keeper)) {
+    if (awaitsConversion(keeper->roster())
+        || (options.mayCoordinate && !options.mayCoordinate(*keeper))) {
         if (!audit) audit.emplace(*control.member);
         return;
     }

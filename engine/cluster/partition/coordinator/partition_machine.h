@@ -44,10 +44,6 @@ public:
         std::function<Result<bool>(const std::string& client, const Command&)> divert = {};
         std::function<bool(const Machine&)> drainOtherJobs = {};
         std::uint32_t awaitedMachines = 0;  // see MachineWait
-        // Of the node that serves an earlier leader; see MachineDoor.
-        std::vector<OperatorMark> marks = {};
-        std::function<void(NodeLife, const NodeJob&)> beginNode = [](NodeLife, const NodeJob&) {};
-        std::function<NodePulse()> pulse = [] { return NodePulse{}; };
     };
 
     PartitionMachine(Env& env, Options options, PartitionWorkers& workers);

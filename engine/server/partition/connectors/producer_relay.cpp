@@ -87,11 +87,6 @@ Result<std::unique_ptr<ProducerRelay>> ProducerRelay::open(const MachineOptions&
     if (!here.self.is(MachineRole::kEdge)) return std::unique_ptr<ProducerRelay>();
     const std::optional<std::string> endpoint = producerEndpointOf(words);
     if (!endpoint) return std::unique_ptr<ProducerRelay>();
-    if (awaitsUpgrade(here.roster)) {
-        FS_TRY_STATUS(wires.listen(machine.producers.empty() ? *endpoint : machine.producers,
-                                   kProducersDoor, producerBounds()));
-        return std::unique_ptr<ProducerRelay>();
-    }
     auto relay =
         std::make_unique<ProducerRelay>(machine, partitionCountOf(here.roster), wires, services);
     FS_TRY_STATUS(relay->start(*endpoint));

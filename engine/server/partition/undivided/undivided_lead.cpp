@@ -3,7 +3,6 @@
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/partition/coordinator/coordinator.h"
-#include "engine/common/model/status/machine_silence.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/envelope.h"
 #include "engine/connectors/broker/logs/open_logs.h"
@@ -17,8 +16,6 @@ namespace {
 constexpr char kConvertedKey[] = "converted";
 constexpr Nanos kLeadStepEvery = 500ms;
 constexpr Nanos kConvertAgainAfter = 3s;
-constexpr Nanos kFirstUpgradeWarningAfter = 3s;
-constexpr Nanos kNodesUpgradeWithin = 10s;
 constexpr Nanos kLeadWarningEvery = 15s;
 
 // The cluster's control log has the shards of a job only if that job has not had a partition log.
@@ -69,54 +66,28 @@ Status importJob(const std::string& path, ReplicaImport job)
 
 }  // namespace
 
+bool jobSharesControlLog(const Roster& roster)
+{
+    return !rulesOf(roster).dividesJob && roster.dataFormat <= 3;
+}
+
 UndividedLead::UndividedLead(const MachineOptions& machine, const Roster& roster, Strand& strand,
-                             MemberLog& member, const std::atomic<bool>& leads,
-                             Strand::Task announce)
+                             MemberLog& member, const std::atomic<bool>& leads)
     : machine_(machine),
-      awaitsUpgrade_(awaitsUpgrade(roster)),
+      awaitsRestart_(jobSharesControlLog(roster)),
       strand_(strand),
       member_(member),
-      leads_(leads),
-      announce_(std::move(announce))
+      leads_(leads)
 {
 }
 
 bool UndividedLead::mayCoordinate(RosterKeeper& keeper)
 {
-    if (isConverting_ || strand_.now() < nextStep_) return false;
-    if (awaitsUpgrade_) {
-        awaitUpgrade(keeper);
-        return false;
-    }
+    if (awaitsRestart_ || isConverting_ || strand_.now() < nextStep_) return false;
     if (givesWay(keeper)) return false;
     if (!needsConversion(keeper.roster(), member_.log->state())) return true;
     convert(keeper);
     return false;
-}
-
-// The machine restarts once the keeper has switched the data format.
-void UndividedLead::awaitUpgrade(RosterKeeper& keeper)
-{
-    nextStep_ = strand_.now() + kLeadStepEvery;
-    const auto isEarlier = [](const MachineSnapshot& seen) {
-        return seen.dataFormat < kFirstFormatWithOneHost;
-    };
-    if (std::exchange(term_, member_.log->term()) != member_.log->term()) pausedSince_.reset();
-    if (!awaitsUpgrade(keeper.roster()) || keeper.handOver(isEarlier)) return;
-    if (!pausedSince_) pausedSince_ = strand_.now();
-    if (strand_.now() - *pausedSince_ < kFirstUpgradeWarningAfter) return;
-    // A pod is not ready without a leader, and Kubernetes would upgrade no further one.
-    announce_();
-    if (strand_.now() - *pausedSince_ >= kNodesUpgradeWithin) keeper.upgradeFormat(Awaited::kEdges);
-    std::string names;
-    for (const MachineSnapshot& seen : keeper.machines())
-        if (isEarlier(seen) || seen.lastHeardMs < 0 || seen.lastHeardMs > kMachineSilentAfterMs)
-            names += (names.empty() ? "" : ", ") + seen.name;
-    if (!names.empty())
-        warn(
-            "the job is paused: this version runs it once every edge is upgraded and running: "
-            "upgrade or start "
-            + names + ", or remove lost machines with `foreshard cluster leave`");
 }
 
 bool UndividedLead::givesWay(RosterKeeper& keeper)

@@ -20,6 +20,14 @@ Hello helloOf(std::uint32_t format)
     return hello;
 }
 
+Roster rosterOfFormat(std::uint32_t format)
+{
+    Roster roster = DoorRig::roster();
+    roster.dataFormat = format;
+    ++roster.version;
+    return roster;
+}
+
 // A leader's view of a format 2 cluster.
 struct Leader {
     void hear(std::size_t index, std::uint32_t format, Instant at = kNow)
@@ -39,7 +47,7 @@ struct Leader {
     }
 
     static constexpr std::size_t kLast = 3;
-    MachineTable table{DoorRig::roster()};
+    MachineTable table{rosterOfFormat(0)};
 };
 
 Roster switchedRoster()
@@ -60,7 +68,7 @@ private Q_SLOTS:
     {
         const Roster roster = switchedRoster();
         QCOMPARE(roster.dataFormat, kDataFormat);
-        QCOMPARE(roster.version, DoorRig::roster().version + 1);
+        QCOMPARE(roster.version, rosterOfFormat(0).version + 1);
         QCOMPARE(roster.settings, DoorRig::roster().settings);
     }
     void cluster_withAnOldOrUnheardOrSilentMachine_doesNotSwitch()
@@ -99,26 +107,59 @@ private Q_SLOTS:
         first.address = "127.0.0.1:7400";
         QCOMPARE(founded({}, first).value().dataFormat, kDataFormat);
     }
-    void switch_thatAwaitsOnlyEdges_needsThemAndAMajority()
-    {
-        const auto switches = [](const std::vector<std::size_t>& upgraded) {
-            Leader leader;
-            for (std::size_t i = 0; i <= Leader::kLast; ++i)
-                leader.hear(i, std::ranges::count(upgraded, i) > 0 ? kDataFormat : 3);
-            return withUpgradedFormat(leader.table.roster(), leader.table.snapshot({}, kNow),
-                                      Awaited::kEdges)
-                .has_value();
-        };
-        QVERIFY(switches({0, 1}));
-        QVERIFY(!switches({0, 2, 3}));
-        QVERIFY(!switches({1, 2, 3}));
-    }
-    void oldMachine_beforeTheSwitch_isWelcome()
+    void previousProgram_beforeTheSwitch_isWelcome()
     {
         DoorRig rig;
-        rig.comes("one", helloOf(0));
+        rig.door->adopt(rosterOfFormat(kPreviousDataFormat));
+        rig.comes("one", helloOf(kPreviousDataFormat));
         QVERIFY(rig.refused.empty());
         QCOMPARE(rig.answer<Welcome>().term, DoorRig::kTerm);
+        QVERIFY(checkIsConverted(rig.door->roster()).ok());
+    }
+    void olderProgram_inAClusterOfItsFormat_isToldToStopTheCluster()
+    {
+        for (const std::uint32_t format : {0U, 3U, 4U}) {
+            DoorRig rig;
+            rig.door->adopt(rosterOfFormat(format));
+            rig.comes("one", helloOf(format));
+            QVERIFY(rig.sent.empty());
+            QVERIFY(rig.refused.at(0).contains("too old to run beside this version: stop every"));
+            QVERIFY(!checkIsConverted(rig.door->roster()).ok());
+        }
+    }
+    void olderLeader_thatSendsNoHello_isReportedAndNotFollowed()
+    {
+        DoorRig rig;
+        Roster roster = rosterOfFormat(4);
+        roster.partitions = 2;  // any control machine may lead
+        rig.door->adopt(roster);
+        rig.door->lead(0);
+        rig.comes("voter", Welcome{{}, {}, DoorRig::kTerm, 1});
+        QVERIFY(rig.refused.at(0).starts_with("voter leads the cluster with an older program"));
+        rig.comes("voter", Carried{kCoordinator, "agent/edge", {}, Bytes("order")});
+        QVERIFY(rig.sent.empty());
+    }
+    void clusterThatAwaitsItsConversion_takesVotesOnlyFromThisVersion()
+    {
+        DoorRig rig;
+        rig.door->adopt(rosterOfFormat(4));
+        const Carried vote{"raft/1", "raft/0", {}, encodeRaftMessage({})};
+        for (const std::uint32_t format : {kPreviousDataFormat, kDataFormat}) {
+            rig.comes("voter", helloOf(format));
+            rig.comes("voter", vote);
+            QCOMPARE(rig.sent.empty(), format != kDataFormat);
+        }
+    }
+    void conversion_namesTheMachinesThatItAwaits()
+    {
+        Leader leader;
+        const auto warning = [&leader] {
+            return conversionWarning(leader.table.roster(), leader.table.snapshot({}, kNow));
+        };
+        leader.hearAllButTheLast();
+        QVERIFY(warning().contains("upgrade and start two, or remove"));
+        leader.hear(Leader::kLast, kDataFormat);
+        QVERIFY(warning().empty());
     }
     void oldMachine_afterTheSwitch_isRefusedUntilItIsUpgraded()
     {

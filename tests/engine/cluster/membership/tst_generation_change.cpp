@@ -21,7 +21,6 @@ Roster preparedRoster()
     roster.cluster = 11;
     roster.partitions = 2;
     roster.settings = "old";
-    roster.dataFormat = kFirstFormatWithGenerations;
     FS_CHECK(changeGeneration(roster, stepTo(GenerationStep::kPreparing)).ok());
     return roster;
 }
@@ -73,15 +72,6 @@ private Q_SLOTS:
         QCOMPARE(changeGeneration(roster, stepTo(GenerationStep::kPreparing, 79)).error().code,
                  Errc::kBusy);
         QCOMPARE(checkNoChangeIsPrepared(roster).error().code, Errc::kBusy);
-    }
-
-    void olderDataFormat_hasNoGenerations()
-    {
-        Roster roster = preparedRoster();
-        roster.change = {};
-        --roster.dataFormat;
-        QCOMPARE(changeGeneration(roster, stepTo(GenerationStep::kPreparing)).error().code,
-                 Errc::kUnsupported);
     }
 };
 
