@@ -4,7 +4,6 @@
 #include "engine/common/model/plain_text.h"
 #include "engine/common/model/raft.h"
 #include "engine/control/machine_admin.h"
-#include "engine/control/memory/blob_store.h"
 #include "engine/control/view/command_reply.h"
 #include "engine/storage/control_log/replicated_log.h"
 
@@ -33,11 +32,6 @@ ClusterDriver::ClusterDriver(Strand& strand, const ControlOptions& options, Perf
 {
 }
 
-bool ClusterDriver::mayStore() const
-{
-    return BlobStore(log_.state(), options_.machines != nullptr).mayWrite();
-}
-
 void ClusterDriver::start()
 {
     const LeaderHistory stored = leaderHistoryOf(log_.state());
@@ -45,7 +39,6 @@ void ClusterDriver::start()
     if (raft.terms.empty()) raft.terms = {{raft.term, raft.leader, strand_.wallNow(), 0}};
     history_.terms = mergeTerms(stored.terms, raft.terms);
     if (stored.drillMs != 0 && !stored.terms.empty()) reportDrill(stored);
-    if (!mayStore()) return;
     // A failure of the log also fails control's own entries, and is reported there.
     log_.propose(BlobWritten{LeaderHistory::kKey, encodeLeaderHistory(history_)}, 0,
                  [](const auto&) {});
@@ -141,7 +134,6 @@ Result<std::string> ClusterDriver::transfer(std::uint32_t member, bool dryRun)
 Result<std::string> ClusterDriver::failOver(bool dryRun)
 {
     FS_TRY_STATUS(checkLeaderChange(std::nullopt).during("failover drill"));
-    if (!mayStore()) return errorOf(ErrorReason::kUpgradePending);
     std::string text = "the leading machine is killed and restarts";
     if (dryRun) return text;
     changingLeader_ = true;

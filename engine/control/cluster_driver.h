@@ -36,7 +36,6 @@ private:
     void reply(const std::string& to, const Command& command, const Result<std::string>& outcome,
                std::string token = {});
     void warn(EventCode code, const std::string& text);
-    bool mayStore() const;
 
     Strand& strand_;
     const ControlOptions& options_;

@@ -41,8 +41,8 @@ Result<JobSnapshot> askJobStatus(const CtlConnection& ctl, bool acceptsCatalogJo
             "the statements for a rollback");
     }
     if (status != nullptr && status->job.phase != JobPhase::kUnmanaged) return status->job;
-    return Error{Errc::kUnsupported, "job: this is one process, or a cluster that is not upgraded"}
-        .withAdvice("use `foreshard run` or `foreshard cluster settings`");
+    return Error{Errc::kUnsupported, "job: this is one process, not a cluster"}.withAdvice(
+        "change the job with `foreshard run`");
 }
 
 // The cluster has answered before. The leader recognizes a repeated task by its number, so a

@@ -91,11 +91,11 @@ private:
         std::vector<ShardSnapshot> shards;
     };
 
-    // False: there is nothing to write, or a machine could not read it.
+    // False: there is nothing to write.
     template <class Book>
     bool store(const Book& book, Book& stored)
     {
-        if (!port_.view.allowsGuests() || book == stored) return false;
+        if (book == stored) return false;
         stored = book;
         // A failure of the log also fails the coordinator's own entries, and is reported there.
         if (Bytes bytes = encodeHistoryValue(book); bytes.size() <= BlobWritten::kValueBytesMax)

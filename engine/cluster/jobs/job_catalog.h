@@ -10,9 +10,6 @@
 
 namespace foreshard {
 
-// Machines of earlier releases would ignore the catalog.
-inline constexpr std::uint32_t kFirstFormatWithCatalog = 5;
-
 // The job that computes the deployed job's next generation, and its folder on its machine.
 inline constexpr char kReprocessingJob[] = "foreshard.reprocessing";
 inline constexpr char kNextGenerationFolder[] = "next";

@@ -202,8 +202,7 @@ private:
         if (deployed_) news.jobs.push_back(*deployed_);
         if (news.listing != 0 || !news.catalog.empty() || !news.jobs.empty())
             port_.services.send(from, kCatalogService, encodeFields(std::move(news)));
-        if (!order->draft.empty() && sender->is(MachineRole::kControl)
-            && port_.keeper.roster().dataFormat >= kFirstFormatWithCatalog)
+        if (!order->draft.empty() && sender->is(MachineRole::kControl))
             keeper_->offer(std::move(order->draft),
                            [this, actor = printable(order->actor)] { announce(actor); });
     }
@@ -279,7 +278,6 @@ JobMachine& JobSet::add(const CatalogJob& job, PartitionWorkers& workers, LogSin
 
 void JobSet::order(CatalogOrder order)
 {
-    if (machine_->door().roster().dataFormat < kFirstFormatWithCatalog) return;
     order.known = catalog_ ? catalog_->version + 1 : 0;
     machine_->services().send({}, kCatalogOrderService, encodeFields(std::move(order)));
 }

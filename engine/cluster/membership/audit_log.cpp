@@ -2,7 +2,6 @@
 
 #include "engine/common/wire/varint.h"
 #include "engine/control/history_watch.h"
-#include "engine/control/memory/blob_store.h"
 
 namespace foreshard {
 namespace {
@@ -41,7 +40,6 @@ void AuditLog::record(const Command& command, WallMillis now)
 
 void AuditLog::record(const std::string& text, const std::string& actor, WallMillis now)
 {
-    if (!BlobStore(log_.state(), true).mayWrite()) return;
     if (page_.size() >= kPageBytes) {
         ++number_;
         page_.clear();

@@ -37,14 +37,14 @@ public:
     void tick() override
     {
         commands_.tick();
-        if (wantsDetails() && port_.view.allowsGuests()) fetch(now());
+        if (wantsDetails()) fetch(now());
         release();
     }
 
     Result<bool> take(const std::string& client, const Command& command) override
     {
         const bool asksStatus = std::holds_alternative<StatusCommand>(command.body);
-        if (command.partition != kNoPartition || !port_.view.allowsGuests()) return false;
+        if (command.partition != kNoPartition) return false;
         if (!asksStatus && !CommandDispatch::takes(command)) return false;
         const auto isRepeated = [&client](const Held& one) {
             return one.client == client && std::holds_alternative<StatusCommand>(one.command.body);
@@ -61,7 +61,7 @@ public:
 
     void complete(ClusterSnapshot& status) override
     {
-        status.servesResults = port_.view.allowsGuests();
+        status.servesResults = true;
         std::vector<const ClusterSnapshot*> shown;
         for (std::uint32_t id = 0; id < partitions_.size(); ++id) {
             Partition& partition = partitions_[id];
@@ -189,7 +189,7 @@ public:
 
     void tick() override
     {
-        if (!view_.allowsGuests() || view_.now() < writesAt_) return;
+        if (view_.now() < writesAt_) return;
         for (BlobWritten& page : events_.takeChanges()) {
             writesAt_ = view_.now() + kEventsWrittenEvery;
             // A failure of the log also fails the coordinator's own entries, and is reported there.

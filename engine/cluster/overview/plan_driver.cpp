@@ -380,7 +380,7 @@ void PlanDriver::sent(LogIndex number, std::size_t phase, const PartitionReplies
 void PlanDriver::complete(ClusterSnapshot& status)
 {
     for (PartitionSnapshot& row : status.partitions)
-        if (port_.view.allowsGuests() && row.state == PartitionState::kRunning)
+        if (row.state == PartitionState::kRunning)
             row.movePauseMs = kHandOverMs + status.movePauseMs;
     known_.clear();
     for (const PlanSnapshot& plan : status.plans)

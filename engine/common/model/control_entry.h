@@ -41,7 +41,6 @@ struct RosterChanged {
 };
 // Replaces a value that the log stores without interpreting it. An empty value removes the key.
 struct BlobWritten {
-    static constexpr std::uint32_t kFirstFormat = 3;
     static constexpr std::size_t kKeyBytesMax = 64;
     static constexpr std::size_t kValueBytesMax = 64U << 10U;
     static constexpr std::size_t kKeysMax = 1000;  // a snapshot's first record holds all blobs

@@ -10,7 +10,6 @@
 namespace foreshard {
 
 struct Savepoint {
-    static constexpr std::uint32_t kFirstFormat = 3;
     static constexpr std::size_t kNameBytesMax = 64;
     static constexpr std::size_t kCountMax = 256;  // a snapshot's first record holds them all
 

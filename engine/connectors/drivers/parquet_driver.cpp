@@ -55,8 +55,7 @@ Result<ParquetSink> parquetSinkOf(const SinkUri& uri, const OutputLayout* layout
     const std::string staging = uri.parameter("staging", "beside");
     if (staging != "beside" && staging != "inside")
         return invalidSinkOption("staging=", "beside or inside");
-    sink.movesLogs =
-        staging == "beside" && uri.dataFormat >= ParquetSink::kFirstFormatWithMovedLogs;
+    sink.movesLogs = staging == "beside";
     if (layout == nullptr) return sink;
     FS_TRY(sink.schema, OutputSchema::of(*layout, partitionColumnsOf(uri)));
     return sink;

@@ -10,8 +10,6 @@
 namespace foreshard {
 
 struct ParquetSink {
-    static constexpr std::uint32_t kFirstFormatWithMovedLogs = 5;
-
     // The stream in the name of a file that a sink has written; 0 for any other file.
     static std::uint64_t streamOfFile(const std::string& path);
 

@@ -98,8 +98,7 @@ public:
         : address_(std::move(address)),
           reader_(std::move(format)),
           pacer_(request.ratePerSecond),
-          position_(request.resumeAt),
-          dataFormat_(request.dataFormat())
+          position_(request.resumeAt)
     {
     }
     Status enter(std::shared_ptr<DatabaseStream> stream)
@@ -130,7 +129,6 @@ private:
     RowReader reader_;
     Pacer pacer_;
     SourcePosition position_;
-    std::uint32_t dataFormat_;
     std::shared_ptr<DatabaseStream> stream_;
     std::size_t index_ = 0;
     Lsn readLsn_ = 0;
@@ -181,7 +179,7 @@ Result<Source::Batch> PostgresSource::read(std::size_t bytesMax, Instant now)
 
 void PostgresSource::parse(const std::vector<EventChunk>& chunks, ParsedBatch& out)
 {
-    position_.cursor = chunks.back().after.cursorOf(index_, dataFormat_);
+    position_.cursor = chunks.back().after.cursorOf(index_);
     readLsn_ = chunks.back().after.lsn;
     Bytes text;
     for (const EventChunk& chunk : chunks)

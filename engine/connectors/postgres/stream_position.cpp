@@ -9,7 +9,6 @@ namespace foreshard::cdc {
 namespace {
 
 constexpr std::uint8_t kCursorVersion = 2;
-constexpr std::uint32_t kFormatWithProofs = 5;
 constexpr std::size_t kVersion1ChecksumBytes = 16;
 
 template <class Position, class Copy, class Visit>
@@ -42,14 +41,12 @@ void StreamPosition::restart()
         copy.lsn = 0;
 }
 
-Bytes StreamPosition::cursorOf(std::size_t table, std::uint32_t dataFormat) const
+Bytes StreamPosition::cursorOf(std::size_t table) const
 {
     const TableCopy& copy = copies.at(table);
-    const bool hasProofs = dataFormat >= kFormatWithProofs;
     Bytes out(isInTransaction() ? kInTransactionMagic : kAtCommitMagic);
     const auto write = [&out](auto... numbers) { (appendNumber(out, numbers), ...); };
-    write(hasProofs ? kCursorVersion : std::uint8_t{1}, lsn, changes, copy.lsn);
-    if (!hasProofs) return out.append(kVersion1ChecksumBytes, '\0') + slot;
+    write(kCursorVersion, lsn, changes, copy.lsn);
     write(static_cast<std::uint16_t>(copy.columns.size()));
     visitProofs(*this, copy, write);
     return out + slot;

@@ -37,8 +37,7 @@ struct TableCopy {
 struct StreamPosition {
     // A snapshot is one transaction, which ends when all tables have reached its LSN.
     bool isInTransaction() const;
-    // Before data format 5, the cursor has no room for proofs, and a restart copies the table.
-    Bytes cursorOf(std::size_t table, std::uint32_t dataFormat = kDataFormat) const;
+    Bytes cursorOf(std::size_t table) const;
     // Appends a table. Its cursor is empty if the job has not read it yet. kCorrupt.
     Status addTable(BytesView cursor);
     // Forgets what was read, so that all tables are copied.

@@ -1,7 +1,5 @@
 #include "engine/control/memory/blob_store.h"
 
-#include "engine/common/wire/cluster_codec.h"
-
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -31,28 +29,14 @@ std::vector<std::string> BlobStore::keys(const std::string& prefix) const
 void BlobStore::put(const std::string& key, Bytes value)
 {
     if (get(key) == value) return;
-    if (value.empty() && !mayWrite()) {
-        pending_.erase(key);
-    } else {
-        pending_[key] = {std::move(value)};
-    }
+    pending_[key] = {std::move(value)};
 }
 
-bool BlobStore::isWriting(const std::string& key) const
-{
-    return pending_.contains(key) && mayWrite();
-}
-
-bool BlobStore::mayWrite() const
-{
-    if (state_.roster.empty()) return !inCluster_;
-    const Result<Roster> roster = decodeRoster(state_.roster);
-    return roster.ok() && roster->dataFormat >= BlobWritten::kFirstFormat;
-}
+bool BlobStore::isWriting(const std::string& key) const { return pending_.contains(key); }
 
 std::uint64_t BlobStore::flush(Effects& effects)
 {
-    if (pending_.empty() || !mayWrite()) return lastTicket_;
+    if (pending_.empty()) return lastTicket_;
     for (auto& [key, pending] : pending_) {
         if (pending.ticket != 0) continue;
         pending.ticket = ++lastTicket_;

@@ -14,18 +14,15 @@ namespace foreshard {
 
 class BlobStore {
 public:
-    // `inCluster`: the log has, or will get, a membership list that names the data format.
-    BlobStore(const ControlState& state, bool inCluster) : state_(state), inCluster_(inCluster) {}
+    explicit BlobStore(const ControlState& state) : state_(state) {}
 
     // Empty if there is no such key. Valid until the store or the log changes.
     BytesView get(const std::string& key) const;
     std::vector<std::string> keys(const std::string& prefix) const;
     // An empty value removes the key. BlobWritten has the limits.
     void put(const std::string& key, Bytes value);
-    // The newest value of the key is not durable yet, and waiting will change that.
+    // The newest value of the key is not durable yet.
     bool isWriting(const std::string& key) const;
-    // False while a machine of the cluster may be unable to read blobs.
-    bool mayWrite() const;
 
     // Proposes the values that have changed. Returns a ticket for isWritten().
     std::uint64_t flush(Effects& effects);
@@ -40,7 +37,6 @@ private:
     };
 
     const ControlState& state_;
-    bool inCluster_;
     std::map<std::string, Pending> pending_;
     std::uint64_t lastTicket_ = 0;
     std::uint64_t writtenTicket_ = 0;

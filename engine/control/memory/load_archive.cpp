@@ -24,7 +24,7 @@ LoadSeries requestedPart(const LoadSeries& series, const LoadHistoryCommand& req
 LoadArchive::LoadArchive(const ControlState& state, Options options)
     : state_(state),
       options_(std::move(options)),
-      blobs_(state, options_.inCluster),
+      blobs_(state),
       history_(blobs_),
       clock_(options_.clock, wallAt({}), history_.storedEnd(), blobs_),
       nowMs_(clock_.at(wallAt({}))),
@@ -122,8 +122,7 @@ Status LoadArchive::checkSeed(const EngineLife& life, const Command& command) co
         return Error{Errc::kBusy, "the engine is starting or stopping: try again while it runs"};
     if (command.expectVersion != 0 && command.expectVersion != state_.assignment.version)
         return Error{Errc::kStale, "the shard map has changed: review the change and try again"};
-    if (blobs_.mayWrite()) return {};
-    return errorOf(ErrorReason::kUpgradePending);
+    return {};
 }
 
 void LoadArchive::seed(const std::string& from, const Command& command, Effects& effects)

@@ -19,7 +19,6 @@ class LoadArchive {
 public:
     struct Options {
         CapacityClockSetting clock = {};
-        bool inCluster = false;
         std::function<WallMillis()> wallNow = {};              // empty: instants count from 1970
         std::function<void(const LoadSeries&)> onChange = {};  // of series(), from flush()
     };

@@ -140,8 +140,6 @@ void CapacityKeeper::take(const std::string& from, const Command& command, Effec
         return effects.send(from,
                             accepted(archive_.state().assignment, command, "dry run: " + *text));
     if (core_.takeChanged() || archive_.blobs().isFailing()) store();
-    if (!archive_.blobs().mayWrite())
-        *text += "; a restart loses this change until all machines are upgraded";
     replies_.emplace_back(from, accepted(archive_.state().assignment, command, *text));
 }
 

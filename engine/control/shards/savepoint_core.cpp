@@ -1,7 +1,6 @@
 #include "engine/control/shards/savepoint_core.h"
 
 #include "engine/common/base/error_catalog.h"
-#include "engine/common/wire/cluster_codec.h"
 #include "engine/control/shards/restore_points.h"
 #include "engine/control/view/command_reply.h"
 #include "engine/storage/control_log/savepoints.h"
@@ -10,13 +9,6 @@
 
 namespace foreshard {
 namespace {
-
-bool storesSavepoints(const ControlState& state, bool inCluster)
-{
-    if (state.roster.empty()) return !inCluster;
-    const Result<Roster> roster = decodeRoster(state.roster);
-    return roster.ok() && roster->dataFormat >= Savepoint::kFirstFormat;
-}
 
 std::string unusedSavepointName(const ControlState& state)
 {
@@ -39,8 +31,8 @@ std::string whyUnusable(const Savepoint& savepoint, SavepointState state)
 
 }  // namespace
 
-SavepointCore::SavepointCore(const ControlView& view, RestoreCore& restores, bool inCluster)
-    : view_(view), restores_(restores), inCluster_(inCluster)
+SavepointCore::SavepointCore(const ControlView& view, RestoreCore& restores)
+    : view_(view), restores_(restores)
 {
 }
 
@@ -70,11 +62,6 @@ void SavepointCore::take(Instant now, const std::string& from, const Command& co
 
 Result<SavepointChanged> SavepointCore::creation(const SavepointCommand& asked) const
 {
-    if (!storesSavepoints(view_.state, inCluster_)) {
-        return Error{Errc::kUnsupported,
-                     "the savepoint was not created: the cluster still writes an older data "
-                     "format: upgrade every machine first"};
-    }
     SavepointChanged change{asked.name, asked.shard, asked.checkpoint};
     if (change.name.empty()) change.name = unusedSavepointName(view_.state);
     if (change.checkpoint.value == 0 && view_.owner(asked.shard) != nullptr) {

@@ -10,7 +10,7 @@ namespace foreshard {
 
 class SavepointCore {
 public:
-    SavepointCore(const ControlView& view, RestoreCore& restores, bool inCluster);
+    SavepointCore(const ControlView& view, RestoreCore& restores);
 
     // REQUIRES: the command is an admissible SavepointCommand.
     void take(Instant now, const std::string& from, const Command& command, bool stopping,
@@ -38,7 +38,6 @@ private:
 
     const ControlView& view_;
     RestoreCore& restores_;
-    bool inCluster_;
     std::map<std::uint64_t, Request> committing_;  // by ticket
     std::vector<Request> awaitingHold_;
     std::set<std::string> usable_;  // at the last report

@@ -8,8 +8,6 @@
 
 namespace foreshard {
 
-inline constexpr std::uint32_t kFirstFormatWithJobRecords = 4;
-
 struct JobRecord {
     std::uint64_t claim = 0;          // of the worker that wrote it; 0: `cluster settings` did
     bool complete = true;             // false: that worker has begun a change

@@ -151,7 +151,6 @@ public:
 
     Result<std::string> change(const Tokens& statement, const pg::ChangeContext& context) override
     {
-        FS_TRY_STATUS(cluster_.checkFormat());
         return withScope(context, [&statement](const StatementScope& scope) -> Result<std::string> {
             StatementReader in(statement);
             if (in.accept({"insert"})) return runInsert(statement, in, scope);

@@ -67,21 +67,12 @@ bool ClusterCatalog::hasDeployedJob()
 
 Result<SharedJobCatalog> ClusterCatalog::current(const MayWait& mayWait)
 {
-    static const SharedJobCatalog kEmpty = std::make_shared<const JobCatalog>();
     Lock lock(mutex_);
-    while (!catalog_ && roster_.dataFormat >= kFirstFormatWithCatalog) {
+    while (!catalog_) {
         FS_TRY_STATUS(mayWait().during(kAwaitingLeader));
         changed_.wait_for(lock, kAskLeaderAgainAfter);
     }
-    return catalog_ ? catalog_ : kEmpty;
-}
-
-Status ClusterCatalog::checkFormat()
-{
-    const Lock lock(mutex_);
-    if (roster_.dataFormat >= kFirstFormatWithCatalog) return {};
-    return Error{Errc::kUnsupported, "the cluster's data format has no catalog"}.withAdvice(
-        "upgrade all of its machines");
+    return catalog_;
 }
 
 Status ClusterCatalog::commit(const CatalogEdit& edit, const std::string& actor,
@@ -105,7 +96,7 @@ Result<std::vector<CatalogEntry>> ClusterCatalog::jobs(const MayWait& mayWait)
 {
     Lock lock(mutex_);
     const std::uint64_t wanted = ++listingsAsked_;
-    while (listing_ < wanted && roster_.dataFormat >= kFirstFormatWithCatalog) {
+    while (listing_ < wanted) {
         FS_TRY_STATUS(mayWait().during(kAwaitingLeader));
         host_.order({.listing = wanted});
         changed_.wait_for(lock, kAskLeaderAgainAfter);

@@ -39,8 +39,6 @@ public:
     const Host& host() const { return host_; }
     bool hasDeployedJob();
     Result<SharedJobCatalog> current(const MayWait& mayWait);
-    // kUnsupported until the cluster has the data format of the catalog.
-    Status checkFormat();
     // Applies the edit to the newest version, again if another one is committed first. After an
     // unknownOutcome(), the edit may still be committed.
     Status commit(const CatalogEdit& edit, const std::string& actor, const MayWait& mayWait);

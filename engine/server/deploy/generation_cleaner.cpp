@@ -8,8 +8,6 @@ namespace foreshard {
 namespace {
 
 constexpr char kCleanedVersionKey[] = "job/cleaned";
-// A machine with an older release would report success without deleting anything.
-constexpr std::uint32_t kFirstFormatWithCleanUps = 5;
 constexpr Nanos kRepeatCleanUpOrder = 1s;
 constexpr Nanos kCleanUpAfterFailure = 10min;
 
@@ -26,8 +24,7 @@ GenerationCleaner::GenerationCleaner(const CoordinatorPort& port, const VersionL
 std::optional<TaskOrder> GenerationCleaner::nextOrder()
 {
     const Roster& roster = port_.keeper.roster();
-    if (port_.view.now() < nextOrderAt_ || roster.change.step != GenerationStep::kNone
-        || roster.dataFormat < kFirstFormatWithCleanUps)
+    if (port_.view.now() < nextOrderAt_ || roster.change.step != GenerationStep::kNone)
         return std::nullopt;
     nextOrderAt_ = port_.view.now() + port_.view.stretch(kRepeatCleanUpOrder);
     const StoredVersion* const expired = order_ ? nullptr : versions_.oldestExpired(cleaned_);

@@ -137,9 +137,6 @@ public:
         const auto* const asked = std::get_if<ManageJobCommand>(&command.body);
         if (asked == nullptr && !std::holds_alternative<JobVersionsCommand>(command.body))
             return false;
-        if (!isManaged())
-            return Error{Errc::kUnsupported, "the cluster still writes an older data format"}
-                .withAdvice("upgrade every machine first");
         if (asked != nullptr && asked->action == JobAction::kRunStatements)
             return Error{Errc::kUnsupported, "only a partitioned cluster has a catalog"}.withAdvice(
                 "deploy a job instead");
@@ -158,7 +155,6 @@ public:
 
     void complete(ClusterSnapshot& status) override
     {
-        if (!isManaged()) return;
         status.job = {phase(), versions_.current().shown.number, roster().partitions,
                       port_.view.table().generation, task_.shown};
         if (hasNoJob_) status.partitions.clear();
@@ -184,7 +180,6 @@ private:
     };
 
     const Roster& roster() const { return port_.keeper.roster(); }
-    bool isManaged() const { return roster().dataFormat >= kFirstFormatWithGenerations; }
     bool isRunning() const { return task_.shown.state == JobTaskState::kRunning; }
 
     BytesView stop() const
@@ -211,7 +206,7 @@ private:
     // After a switch, this is left to the next coordinator, which keeps the event.
     void followVersions()
     {
-        if (!isManaged() || port_.view.table().generation != roster().generation) return;
+        if (port_.view.table().generation != roster().generation) return;
         auto blobs =
             versions_.follow(roster(), port_.log.state(), task_, port_.env.strand.wallNow());
         if (blobs.empty()) return;

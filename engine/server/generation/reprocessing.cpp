@@ -147,9 +147,6 @@ Status buildFromSources(const GenerationWork& preparation)
 Status reprocess(const NextGeneration& next,
                  const std::function<Status(const GenerationWork&)>& seed)
 {
-    if (next.cluster.here.roster.dataFormat < kFirstFormatWithCatalog)
-        return Error{Errc::kUnsupported, "reprocess: the cluster still writes an older data format"}
-            .withAdvice("upgrade every machine first");
     const auto prepare = [&seed](const GenerationWork& preparation) -> Status {
         if (seed) FS_TRY_STATUS(seed(preparation));
         return buildFromSources(preparation);

@@ -48,10 +48,7 @@ public:
         });
     }
 
-    void complete(ClusterSnapshot& status) override
-    {
-        status.servesLogs = port_.keeper.roster().dataFormat >= kFirstFormatWithGuests;
-    }
+    void complete(ClusterSnapshot& status) override { status.servesLogs = true; }
 
 private:
     struct Request {

@@ -27,8 +27,7 @@ constexpr std::uint16_t kPartitionedRosterType = 142;
 
 Bytes encodeRosterFile(const Roster& roster)
 {
-    Bytes plain = encodeRoster(roster);
-    if (roster.dataFormat < kColumnFormat) return plain;
+    const Bytes plain = encodeRoster(roster);
     return seal(roster.partitions == 0 ? kGuardedRosterType : kPartitionedRosterType,
                 openEnvelope(plain).value().payload);
 }

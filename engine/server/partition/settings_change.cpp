@@ -142,12 +142,6 @@ Result<std::vector<std::string>> checkSettingsChange(const MachineFolder& folder
     if (!old.empty() && sinks.kept.empty())
         return needsNewJob("none of the previous sinks remains",
                            "add the new sink first, and then remove the old one");
-    if (roster.dataFormat < kFirstFormatWithJobRecords) {
-        if (sinks.added.empty() && sinks.omitted.empty() && !changesLimits)
-            return std::vector<std::string>();
-        return needsNewJob("older machines cannot change sinks, lateness or keep",
-                           "upgrade all machines first");
-    }
     for (const SinkUri& sink : sinks.readdressed)
         FS_TRY_STATUS(checkReaddressed(settings, sink, roster));
     std::vector<SinkUri> known;

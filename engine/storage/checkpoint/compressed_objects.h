@@ -5,8 +5,6 @@
 
 namespace foreshard {
 
-inline constexpr std::uint32_t kFirstFormatWithCompressedObjects = 5;
-
 // Compresses the large checkpoints that it stores in `inner`, on the threads of `disk`, which must
 // outlive it. get() returns them as they are stored.
 std::shared_ptr<Repository> compressingCheckpoints(std::shared_ptr<Repository> inner, Disk& disk);

@@ -20,7 +20,7 @@ struct Sizing {
     Sizing(const CapacityHost& host, const CoordinatorPort& port)
         : settings(host.settings),
           archive(port.log.state(),
-                  {settings.clock, true, [&strand = port.env.strand] { return strand.wallNow(); },
+                  {settings.clock, [&strand = port.env.strand] { return strand.wallNow(); },
                    host.onLoadHistory}),
           keeper(archive, {settings.autoscale, settings.provisionDelay, CapacityCore::kNodesMax,
                            port.env.random.next() >> 1U}),
@@ -64,7 +64,6 @@ public:
     void tick() override
     {
         host_.onTick();
-        if (!port_.view.allowsGuests()) return;
         if (sizing_->settings != host_.settings) sizing_ = std::make_unique<Sizing>(host_, port_);
         const Instant now = port_.env.strand.now();
         const JobDemand::Totals totals = host_.demand.totals();
@@ -94,10 +93,6 @@ public:
             return Error{Errc::kInvalid,
                          "autoscale: the setting applies to the whole cluster: remove --partition"};
         }
-        if (!port_.view.allowsGuests())
-            return Error{Errc::kBusy,
-                         "the cluster still writes an older data format: upgrade every machine "
-                         "first"};
         if (command.expectVersion != 0 && command.expectVersion != port_.view.table().version)
             return errorOf(ErrorReason::kPartitionTableChanged);
         Command unversioned = command;

@@ -184,7 +184,7 @@ bool CoordinatorCore::canMoveLive(std::uint32_t partition) const
 {
     const CoordinatorView::Partition& known = view_.partitions()[partition];
     const PartitionState state = view_.workerState(partition);
-    return view_.allowsGuests() && known.worker.alive && !known.replaced
+    return known.worker.alive && !known.replaced
            && view_.now() - known.summarizedAt < view_.stretch(kSummaryOverdue)
            && (state == PartitionState::kRunning || state == PartitionState::kStarting);
 }

@@ -65,7 +65,6 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
 {
     now_ += ran;
     slowdown_ = slowdowns.ofAll;
-    allowsGuests_ = roster.dataFormat >= kFirstFormatWithGuests;
     rules_ = rulesOf(roster);
     std::erase_if(hosts_, [&roster](const auto& one) {
         return machineWithKey(roster, one.second.machine.key) == nullptr;

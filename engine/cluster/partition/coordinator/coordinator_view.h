@@ -69,7 +69,6 @@ public:
     bool isComplete() const;
     // False: the coordinator itself is probably cut off.
     bool hearsQuorum() const { return hearsQuorum_; }
-    bool allowsGuests() const { return allowsGuests_; }
     const ClusterRules& rules() const { return rules_; }
     const std::string& leader() const { return leader_; }
     // Autoscaling lends machines to overloaded partitions, as the balance mode `auto` does.
@@ -97,7 +96,6 @@ private:
     Nanos now_{0};
     Slowdown slowdown_;
     bool hearsQuorum_ = false;
-    bool allowsGuests_ = false;
     ClusterRules rules_;
     bool lends_ = false;
     std::string leader_;

@@ -39,7 +39,6 @@ void ServiceRouter::route(std::uint32_t partition, Routed routed)
         if (routed.to.machine.empty()) return;
     }
     if (routed.to.machine == machine_) return deliver(std::move(routed));
-    if (door_.roster().dataFormat < kFirstFormatWithGuests) return;
     const std::string to = kRouter + routed.to.machine;
     network_.send(kRouter + machine_, to, encodePartitionMessage({std::move(routed)}));
 }

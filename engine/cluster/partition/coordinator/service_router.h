@@ -1,7 +1,6 @@
 #pragma once
 // ServiceRouter carries the messages of services between one machine, its workers and the other
-// machines. Nothing leaves the machine before the cluster has switched to kFirstFormatWithGuests,
-// because older programs refuse it. Lives on the machine's strand.
+// machines. Lives on the machine's strand.
 #include "engine/cluster/membership/machine_door.h"
 #include "engine/cluster/partition/coordinator/agent.h"
 #include "engine/cluster/partition/coordinator/service_network.h"

@@ -7,7 +7,6 @@
 namespace foreshard {
 namespace {
 
-constexpr std::uint32_t kFirstFormatWithJobSavepoints = 4;
 constexpr unsigned kRoundBitsPerTerm = 32;
 constexpr Nanos kBetweenRounds = 3ms;
 // The rounds of a long savepoint are further apart, and prolong it by at most this fraction.
@@ -60,10 +59,6 @@ Result<bool> SavepointCoordinator::take(const std::string& client, const Command
     const auto* const asked = std::get_if<SavepointCommand>(&command.body);
     if (asked == nullptr || asked->shard != kNoShard || command.partition != kNoPartition)
         return false;
-    if (port_.keeper.roster().dataFormat < kFirstFormatWithJobSavepoints)
-        return Error{Errc::kUnsupported,
-                     "the job cannot be saved: the cluster still writes an older data format: "
-                     "upgrade every machine first"};
     const bool creates = asked->action == SavepointAction::kCreate;
     if (command.dryRun || asked->action == SavepointAction::kRelease) {
         // A dry run needs no operator, so it must not start a hold of its own.

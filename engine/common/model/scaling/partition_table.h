@@ -10,9 +10,6 @@
 
 namespace foreshard {
 
-// From this data format on, a partition's shards may run on other machines than its owner.
-inline constexpr std::uint32_t kFirstFormatWithGuests = 4;
-
 // A machine that runs a node for a partition that it does not own.
 struct PartitionGuest {
     std::string machine = {};

@@ -55,8 +55,7 @@ Status WorkerLosses::restore(PartitionLog& log)
 
 Status WorkerLosses::addHooks(PartitionHooks& hooks, const Roster& roster)
 {
-    constexpr std::uint32_t kFirstFormatWithStamps = 4;
-    if (roster.dataFormat >= kFirstFormatWithStamps) parcelCopy_ = log_.load()->parcelCopy();
+    parcelCopy_ = log_.load()->parcelCopy();
     hooks.adjustSink = [this,
                         isShared = !rulesOf(roster).usesMachineFolder](SinkDriver::Options& sink) {
         if (isShared) sink.aheadMarker = markerPath();

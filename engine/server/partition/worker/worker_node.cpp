@@ -30,16 +30,13 @@ Result<std::unique_ptr<WorkerNode>> WorkerNode::open(const EngineHostOptions& en
     std::unique_ptr<WorkerNode> made(new WorkerNode);
     WorkerNode& self = *made;
     Machine machine = options.here.self;
-    // An older program may run the partition next, and knows only node 0.
-    if (options.here.roster.dataFormat < kFirstFormatWithGuests) machine.node = {};
     const Roster& roster = options.here.roster;
     if (!machine.is(MachineRole::kNode)) machine.node = kAnyNode;
     self.id_ = machine.node;
     if (!rulesOf(roster).nodesHaveSettings) self.repositoryUri_ = roster.checkpoints;
     self.standby_ = engine.control.standby;
     self.disk_->keepPrivate(options.machineData);
-    if (options.repository && roster.dataFormat >= kFirstFormatWithCompressedObjects
-        && !rulesOf(roster).engineManagesNodes)
+    if (options.repository && !rulesOf(roster).engineManagesNodes)
         options.repository = compressingCheckpoints(std::move(options.repository), *self.disk_);
     if (options.repository) self.disk_->useRepository(std::move(options.repository));
     self.disk_->startThreads();

@@ -67,12 +67,10 @@ private:
     ParkedShards parked_;
 };
 
-std::unique_ptr<SingleControlLog> logOfFormat(SimRig& rig, std::uint32_t format)
+std::unique_ptr<SingleControlLog> logWithRoster(SimRig& rig)
 {
     auto log = SingleControlLog::open(rig.env(), "data").value();
-    Roster roster;
-    roster.dataFormat = format;
-    log->propose(RosterChanged{encodeRoster(roster)}, 0, [](const auto&) {});
+    log->propose(RosterChanged{encodeRoster(Roster{})}, 0, [](const auto&) {});
     rig.run();
     return log;
 }
@@ -118,7 +116,7 @@ private Q_SLOTS:
     void auditLog_keepsTheNewestEntriesOfAllLeaders()
     {
         SimRig rig;
-        const auto log = logOfFormat(rig, 3);
+        const auto log = logWithRoster(rig);
         WallMillis now = 0;
         for (int term = 0; term < 100; ++term) {
             AuditLog audit(*log);
@@ -131,14 +129,6 @@ private Q_SLOTS:
         QCOMPARE(events.size(), std::size_t{31 * 8 + 300 % 8});
         for (auto event = events.rbegin(); event != events.rend(); ++event)
             QCOMPARE(event->wallMs, now--);
-    }
-    void auditLog_writesNothingInFormat2()
-    {
-        SimRig rig;
-        const auto log = logOfFormat(rig, 2);
-        AuditLog(*log).record("stop", "ann", 1);
-        rig.run();
-        QCOMPARE(log->state().index, LogIndex{1});
     }
     void auditPage_ofVersion1_isRead()
     {

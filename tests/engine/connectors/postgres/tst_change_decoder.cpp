@@ -158,7 +158,6 @@ private Q_SLOTS:
         cdc::StreamPosition read;
         QVERIFY(read.addTable(cursor).ok());
         QVERIFY(read.cursorOf(0) == expected.cursorOf(0));
-        QVERIFY(read.cursorOf(0, 4) == Bytes(cursor).replace(33, 16, 16, '\0'));
         QVERIFY(!read.addTable(cursor.substr(0, 20)).ok());
         cursor[8] = 3;
         QVERIFY(!read.addTable(cursor).ok());

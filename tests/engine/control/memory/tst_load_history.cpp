@@ -44,7 +44,7 @@ struct HistoryRig {
     }
 
     ControlState state;
-    BlobStore blobs{state, false};
+    BlobStore blobs{state};
     LoadHistory history{blobs};
     Effects events;
 };
@@ -128,7 +128,7 @@ private Q_SLOTS:
 
         ControlState state;
         takeHead(state, decodeControlSnapshot(encodeControlSnapshot(headOf(rig.state))).value());
-        BlobStore blobs(state, false);
+        BlobStore blobs(state);
         LoadHistory restored(blobs);
         restored.advance(kToday + 200);
         QVERIFY(restored.series() == rig.history.series());
@@ -253,23 +253,6 @@ private Q_SLOTS:
             keeper.tick({}, observed, false, effects);
             QCOMPARE(sent<CommandReply>(effects).at(0).ok, outcome.ok());
         }
-    }
-
-    void blobs_inAClusterOfFormat2_waitForTheUpgrade()
-    {
-        HistoryRig rig;
-        QVERIFY(!BlobStore(rig.state, true).mayWrite());
-        Roster roster;
-        rig.state.roster = encodeRoster(roster);
-        rig.blobs.put("key", "value");
-        rig.commit();
-        QCOMPARE(rig.state.index, 0U);
-        QVERIFY(rig.blobs.get("key") == "value" && !rig.blobs.isWriting("key"));
-        roster.dataFormat = 3;
-        rig.state.roster = encodeRoster(roster);
-        QVERIFY(rig.blobs.isWriting("key"));
-        rig.commit();
-        QVERIFY(rig.state.blobs.at("key") == "value" && !rig.blobs.isWriting("key"));
     }
 
     void blob_tooLarge_isReportedAndNotFatal()

@@ -122,7 +122,7 @@ private Q_SLOTS:
     {
         Rig rig;
         const auto carryOut = [&rig](const MoveCommand& move, Effect outcome) {
-            BlobStore blobs(rig.known, false);
+            BlobStore blobs(rig.known);
             Effects effects;
             effects.add(std::move(outcome));
             updatePins({.body = move}, rig.assignment, 0, blobs, effects);

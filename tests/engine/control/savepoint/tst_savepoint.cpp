@@ -125,14 +125,11 @@ struct PinStage : test::ControlStage {
     LoadTracker loads{{2, 2, 0}};
     OwnershipCore ownership{view, loads, false};
     RestoreCore restores{view, ownership, settingBack, 500};
-    SavepointCore core{view, restores, true};
+    SavepointCore core{view, restores};
     Effects effects;
 
-    explicit PinStage(std::uint32_t dataFormat)
+    PinStage()
     {
-        Roster roster;
-        roster.dataFormat = dataFormat;
-        known.roster = encodeRoster(roster);
         list(kPinned, 5, 1);
         core.take(test::kNow, "ctl", {.body = SavepointCommand{{}, "a", kPinned}}, false, effects);
     }
@@ -289,16 +286,9 @@ private Q_SLOTS:
         QVERIFY(end.shards[0].appliedOffset + kRate > end.source.nextOffset);
     }
 
-    void clusterOfFormat2_writesNoSavepoint()
-    {
-        const PinStage stage(2);
-        QVERIFY(test::all<ChangeSavepoint>(stage.effects).empty());
-        QCOMPARE(test::sent<CommandReply>(stage.effects).at(0).code, Errc::kUnsupported);
-    }
-
     void holdThatArrivesAfterRetention_withdrawsTheSavepoint()
     {
-        PinStage stage(3);
+        PinStage stage;
         stage.commit();
         EdgeReport report;
         report.tick = 100;
