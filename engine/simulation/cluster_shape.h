@@ -29,7 +29,6 @@ struct ClusterShape {
     std::uint64_t backlogBytesMax = 0;
     std::uint64_t batchBytes = 0;
     std::uint64_t frameBytes = 0;
-    Nanos format2For{0};  // at the start, as in a cluster that is not fully upgraded
     std::uint64_t windowBytes = 0;
     std::size_t piecesOfBytes = 0;  // see NodeOptions; 0: as usual
     std::size_t stateMemory = 0;    // see SpillStore; 0: no limit

@@ -83,11 +83,6 @@ EngineOptions SimEngine::engineOptions() const
         };
     }
     if (options_.seed % 3 == 0) edge.compressFromBatches = 0;
-    if (shape.format2For > Nanos{0}) {
-        edge.mayWriteColumns = [&world = world_, at = World::kStart + shape.format2For] {
-            return world.now() >= at;
-        };
-    }
 
     ControlOptions& control = engine.control;
     control.dataDirectory = options_.dataDirectory;

@@ -94,7 +94,6 @@ public:
         drawSink(shape_, options.seed);
         drawKeep(shape_, options.seed);
         drawLog(shape_, options.seed);
-        if (options.seed % 4 == 2 && !stream_.pipeline) shape_.format2For = 3s;
         // States that are packed and loaded in many pieces, with frames between them.
         if (faults_.contains("pieces")) shape_.piecesOfBytes = 1U + options.seed % 300;
         if (faults_.contains("spill")) shape_.stateMemory = 1000U << options.seed % 5;

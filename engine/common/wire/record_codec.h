@@ -1,6 +1,6 @@
 #pragma once
-// The records of a frame, one at a time. RecordPacker writes the row layout of format 2, which a
-// cluster uses until all its machines read format 3 (column_codec.h). FORMAT.md gives the bytes.
+// The records of a frame, one at a time. RecordPacker writes the row layout of format 2, for the
+// frames that stand in for lost input; see column_codec.h for the others. FORMAT.md has the bytes.
 #include "engine/common/base/bytes.h"
 #include "engine/common/base/result.h"
 #include "engine/common/model/rows/record.h"

@@ -160,19 +160,6 @@ std::vector<EdgeShardReport> BatchCore::closeTick(Nanos span)
     return reports;
 }
 
-void rewriteAsRows(std::vector<BoxFrame>& frames)
-{
-    RecordPacker packer;
-    for (BoxFrame& frame : frames) {
-        const UnsealedFrame columns = std::exchange(frame.unsealed, {});
-        RecordUnpacker records(columns.records());
-        for (RecordView record; records.next(record);)
-            packer.add(record);
-        FS_CHECK(records.status().ok());
-        frame.frame.records = packer.take();
-    }
-}
-
 void stampFrames(std::vector<BoxFrame>& frames, const BoxCore& boxes, const BatchStamp& stamp)
 {
     std::map<ShardId, FrameNo> newest;

@@ -83,9 +83,6 @@ private:
     SlotLoads slots_;
 };
 
-// Rewrites the frames in format 2, for a cluster in which not every machine reads format 3.
-void rewriteAsRows(std::vector<BoxFrame>& frames);
-
 // Numbers each shard's frames on behind its newest in `boxes`, and stamps all of them.
 void stampFrames(std::vector<BoxFrame>& frames, const BoxCore& boxes, const BatchStamp& stamp);
 

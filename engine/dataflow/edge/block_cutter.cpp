@@ -40,7 +40,7 @@ public:
         overhead_ = meanOverhead();
         for (std::size_t first = 0, end = 0; first < rows_; first = end) {
             end = endOfShard(first);
-            end = routing_.asRows ? endOfRowFrame(first, end) : endOfFrame(first, end);
+            end = endOfFrame(first, end);
             const std::size_t bytes = prepareFrame(first, end);
             addFrame(first, end, bytes, out);
         }
@@ -64,7 +64,6 @@ private:
     // These take positions in the sorted order.
     std::size_t endOfShard(std::size_t first) const;
     std::size_t endOfFrame(std::size_t first, std::size_t most) const;
-    std::size_t endOfRowFrame(std::size_t first, std::size_t most) const;
     std::size_t prepareFrame(std::size_t first, std::size_t& end);
     void addFrame(std::size_t first, std::size_t end, std::size_t bytes, CutBlock& out);
     IndexedRecords indexOf(std::span<const std::uint32_t> rows);
@@ -162,16 +161,6 @@ std::size_t BlockCutter::endOfFrame(std::size_t first, std::size_t most) const
     return end;
 }
 
-std::size_t BlockCutter::endOfRowFrame(std::size_t first, std::size_t most) const
-{
-    RecordPacker packer;
-    Bytes moreValues;
-    std::size_t end = first;
-    while (end == first || (end < most && packer.bytes() < routing_.frameBytes))
-        packer.add(records_.row(order_[end++], moreValues));
-    return end;
-}
-
 // Returns the encoded size. The overhead is an estimate, so a frame that would exceed the limit by
 // more than its last record is shortened.
 std::size_t BlockCutter::prepareFrame(std::size_t first, std::size_t& end)
@@ -183,7 +172,7 @@ std::size_t BlockCutter::prepareFrame(std::size_t first, std::size_t& end)
         const std::size_t last = order_[end - 1];
         const bool fits =
             bytes <= routing_.frameBytes + records_.raw[last].size() + overheadOf(last);
-        if (fits || rows == 1 || routing_.asRows) return bytes;
+        if (fits || rows == 1) return bytes;
         end = first + std::max<std::size_t>(1, rows * routing_.frameBytes / bytes);
     }
 }

@@ -26,7 +26,6 @@ struct Routing {
     std::shared_ptr<const CostTable> costs;
     std::uint64_t frameBytes = 0;  // a frame exceeds this size by one record at most
     bool timed = false;            // records get stream times
-    bool asRows = false;           // the frames will be rewritten in format 2, which is larger
     bool compress = false;         // the frames get a compressed form for the disk
     // Of a pipeline: what cuts its blocks, and the arrival time of their rows.
     const StageCutter* stages = nullptr;

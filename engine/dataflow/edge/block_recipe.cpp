@@ -34,7 +34,7 @@ std::shared_ptr<const BlockRecipe> BlockRecipe::take(ParsedBatch& block, const C
                                                      const Routing& routing)
 {
     const std::shared_ptr<InputTrace> trace = std::exchange(block.trace, nullptr);
-    if (!trace || routing.asRows || routing.sharder->isSequential()) return nullptr;
+    if (!trace || routing.sharder->isSequential()) return nullptr;
     const RecordColumns& records = block.records;
     std::size_t rows = 0;
     for (const InputRun& run : trace->runs)

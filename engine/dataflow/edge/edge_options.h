@@ -63,9 +63,6 @@ struct EdgeOptions {
     // The second copy (box_replica.h), which has all that the boxes have; may be empty.
     std::shared_ptr<BoxReplica> replica = {};
     AckMode ack = AckMode::kReplicated;
-    // Asked on the edge's strand before each batch. False: frames are written in format 2, because
-    // a machine of the cluster may not read format 3. Empty: always format 3.
-    std::function<bool()> mayWriteColumns = {};
     // Opens the lookup tables of a pipeline (sql::OpenLookup); may be empty.
     std::function<Result<std::shared_ptr<sql::LookupTable>>(const sql::LookupStep&)> openLookup =
         {};

@@ -167,8 +167,7 @@ Status Ingest::open(PushQueue* pushed)
 Routing Ingest::routing()
 {
     Routing tables = batches_.routing(reading_.clocks.on());
-    tables.asRows = options_.mayWriteColumns && !options_.mayWriteColumns();
-    tables.compress = boxes_.span().last < compressUntil_ && !tables.asRows;
+    tables.compress = boxes_.span().last < compressUntil_;
     if (!stages_) return tables;
     tables.stages = &stages_->cutter();
     tables.links = options_.linksFrames && !options_.replica && !options_.partition.isPartitioned();
@@ -221,7 +220,6 @@ void Ingest::goOn()
         compressUntil_ = boxes_.span().last + kCompressedBatches;
     if (options_.compressFromBatches > 0 && nodesLag(boxes_.cache(), options_)) compressUntil_ = 0;
     Routing tables = routing();
-    if (stages_ && tables.asRows) return readSoon(kTimeEvery);  // stages need format 3
     const std::size_t blocks = pipeline_.needsLookahead() ? 0 : pipeline_.blocks();
     // A sharder that counts keys must see one block after the other.
     const std::size_t blocksMax =
@@ -405,7 +403,6 @@ Status Ingest::append(BlockPipeline::Block& block)
     if (block.recipe && heard_.recipe) heard_.recipe(std::move(block.recipe));
     BatchCore::Cut cut = batches_.take(std::move(block.cut), beforeMs);
     reading_.offer.noteBlock(batch.parsed.records, cut.dataRecords);
-    if (options_.mayWriteColumns && !options_.mayWriteColumns()) rewriteAsRows(cut.frames);
     SourceTiming due = batch.due;
     if (due.every == 0ns) due.first = due.first - reading_.pace.meanWait();
     return append(std::move(cut), due, batch.parsed.records.firstOffset).during("take a batch");

@@ -39,7 +39,7 @@ public:
 
 private:
     // What a record and a frame take beside their texts (engine/common/wire/FORMAT.md).
-    static constexpr std::uint64_t kRecordHead = 36;  // in format 2, or with all columns
+    static constexpr std::uint64_t kRecordHead = 36;  // with all columns
     // Length, offset, kind, reason and key of a short row. Rows that fill more columns are longer
     // than kRowLeast, so fewer of them fit into a batch.
     static constexpr std::uint64_t kShortRowColumns = 8;
@@ -64,8 +64,7 @@ private:
     {
         const std::uint64_t asked = shape_.batchBytes + stream_.schema.recordBytesMax;
         const std::uint64_t text = std::min<std::uint64_t>(asked, stream_.input.size());
-        const std::uint64_t head = shape_.format2For > Nanos{0} ? kRecordHead : kShortRowColumns;
-        const std::uint64_t records = packed(text / kRowLeast + 1, head, text);
+        const std::uint64_t records = packed(text / kRowLeast + 1, kShortRowColumns, text);
         return records + records / shape_.frameBytes * frameHead_
                + shape_.shards * (frameHead_ + kColumnHeads);
     }

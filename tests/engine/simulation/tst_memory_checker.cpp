@@ -27,13 +27,6 @@ ClusterShape smallFrames()
     return shape;
 }
 
-ClusterShape smallFramesOfFormat2()
-{
-    ClusterShape shape = smallFrames();
-    shape.format2For = 1h;
-    return shape;
-}
-
 // Nothing in a simulated stream is shorter than these rows.
 RandomStream shortestRows()
 {
@@ -60,7 +53,6 @@ EdgeDriver::MemoryUse mostMemory(const ClusterShape& shape, const RandomStream& 
     options.batchBytes = shape.batchBytes;
     options.frameBytes = shape.frameBytes;
     options.backlogBytesMax = shape.backlogBytesMax;
-    options.mayWriteColumns = [&shape] { return shape.format2For == Nanos{0}; };
     EdgeDriver edge(rig.env(), options);
     FS_CHECK(edge.start().ok());
     RouteTable routes;
@@ -101,20 +93,6 @@ private Q_SLOTS:
         const EdgeDriver::MemoryUse use = mostMemory(smallFrames(), shortestRows());
         QVERIFY(use.backlogBytes > smallFrames().batchBytes * 4);
         QVERIFY(allowed(smallFrames(), shortestRows(), use));
-    }
-
-    void edge_thatHoldsSuchABatchInFormat2_isWithinItsLimits()
-    {
-        const EdgeDriver::MemoryUse use = mostMemory(smallFramesOfFormat2(), shortestRows());
-        QVERIFY(use.backlogBytes > smallFrames().batchBytes * 16);
-        QVERIFY(allowed(smallFramesOfFormat2(), shortestRows(), use));
-    }
-
-    void edge_thatHoldsAFewFramesMore_isNot()
-    {
-        EdgeDriver::MemoryUse use = mostMemory(smallFramesOfFormat2(), shortestRows());
-        use.backlogBytes += smallFrames().backlogBytesMax + use.backlogBytes / 10;
-        QVERIFY(!allowed(smallFramesOfFormat2(), shortestRows(), use));
     }
 
     void edge_thatHoldsASecondBatch_isNot()

@@ -539,11 +539,6 @@ void StageDriver::closeTick(EdgeReport& report)
     reportProblem(ProblemCode::kLookupUnavailable, sourceRetry_.problem());
     for (const OutputPipeline& pipeline : pipelines_)
         reportProblem(ProblemCode::kLookupUnavailable, pipeline.problem());
-    if (context_.options.mayWriteColumns && !context_.options.mayWriteColumns()) {
-        reportProblem(ProblemCode::kSourceWaiting,
-                      "a SQL job needs data format 3: the cluster writes format 2: upgrade and "
-                      "start every machine");
-    }
 }
 
 }  // namespace foreshard

@@ -173,23 +173,6 @@ private Q_SLOTS:
             QCOMPARE(block.frames[1].unsealed.sealCompressed({}).empty(), length == 5000);
         }
     }
-    void frameOfFormat2_isCut_byTheRecordThatFillsIt()
-    {
-        BatchCore core = assigned();
-        const Records records(200);
-        RecordColumns columns = columnsOf(records.all);
-        Routing routing = core.routing(false);
-        routing.asRows = true;
-        BatchCore::Cut cut = core.take(cutBlock(columns, routing), kNoTime);
-        rewriteAsRows(cut.frames);
-        QVERIFY(cut.frames.size() > 4);
-        for (std::size_t i = 0; i + 1 < cut.frames.size(); ++i) {
-            const Frame& frame = cut.frames[i].frame;
-            if (frame.header.shard != cut.frames[i + 1].frame.header.shard) continue;
-            QVERIFY(frame.records.size() >= kFrameBytes
-                    && frame.records.size() < kFrameBytes + 100);
-        }
-    }
     void keyWithMostOfAShardsRecords_isNamed()
     {
         BatchCore core = assigned();
@@ -242,7 +225,7 @@ private Q_SLOTS:
         QVERIFY(core.assign(routes).ok() && !core.isCurrent(other));
     }
 
-    void streamTime_isTheRunningMaximum_raisedByEarlierBlocks_inBothFormats()
+    void streamTime_isTheRunningMaximum_raisedByEarlierBlocks()
     {
         BatchCore core = assigned();
         Records records(4);
@@ -257,15 +240,10 @@ private Q_SLOTS:
 
         BatchCore::Cut cut = core.take(std::move(block), 30);
 
-        const std::vector<RecordView> asColumns = unpack(cut.frames.at(0));
-        rewriteAsRows(cut.frames);
-        RecordUnpacker asRows(cut.frames.at(0).frame.records);
-        RecordView record;
-        for (const std::int64_t wanted : {30, 40, 40, 50}) {
-            QVERIFY(asRows.next(record) && !record.decimals);
-            QCOMPARE(record.streamTimeMs, wanted);
-            QCOMPARE(asColumns.at(record.offset).streamTimeMs, wanted);
-        }
+        std::vector<std::int64_t> streamTimes;
+        for (const RecordView& record : unpack(cut.frames.at(0)))
+            streamTimes.push_back(record.streamTimeMs);
+        QCOMPARE(streamTimes, (std::vector<std::int64_t>{30, 40, 40, 50}));
     }
 
     void rejectedRecords_areKept_butNotCounted()
