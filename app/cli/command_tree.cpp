@@ -105,13 +105,6 @@ std::string olderSpellingOf(const std::string& current)
     return std::string(kOlderSpelling) + '`' + current + '`';
 }
 
-std::array<CLI::App*, 2> addSpellings(CLI::App& parent, const std::string& name,
-                                      const std::string& olderName, const std::string& help)
-{
-    return {parent.add_subcommand(name, help),
-            parent.add_subcommand(olderName, olderSpellingOf(name))};
-}
-
 std::shared_ptr<CLI::FormatterBase> helpFormatter() { return std::make_shared<HelpFormatter>(); }
 
 }  // namespace foreshard

@@ -20,9 +20,6 @@ CommandPage commandPage(const CLI::App& app);
 
 // The description by which --help-all and the manual recognise an older spelling.
 std::string olderSpellingOf(const std::string& current);
-// Adds a command under its current name and under one that an earlier release had.
-std::array<CLI::App*, 2> addSpellings(CLI::App& parent, const std::string& name,
-                                      const std::string& olderName, const std::string& help);
 
 // Prints --help in the same words, in lines that fit a terminal.
 std::shared_ptr<CLI::FormatterBase> helpFormatter();

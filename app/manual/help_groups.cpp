@@ -67,7 +67,6 @@ std::vector<HelpGroup> ctlGroups()
          "nodes drain cordon capacity autoscale expect load-history"},
         {"Cluster commands",
          "job raft member transfer-leader join-token remove-machine partitions move-partition"},
-        {"Older commands", "rescale restore"},
         {"Test commands", "drills drill"},
     };
 }

@@ -81,7 +81,7 @@ class Upkeep(ProgramTest):
     def test_a_task_ends_with_the_cluster_and_its_half_backup_is_deleted(self):
         self.up()
         os.kill(worker_pids(types.SimpleNamespace(data=self.data))[0], signal.SIGSTOP)
-        back_up = ["ctl", "--connect", f"ipc://{self.data}/ctl.sock", "job", "back-up"]
+        back_up = ["ctl", "--connect", f"ipc://{self.data}/ctl.sock", "job", "backup"]
         client = self.enterContext(subprocess.Popen([PROGRAM, *back_up], stderr=subprocess.DEVNULL))
         self.addCleanup(client.kill)
         self.wait_for(lambda: any(self.data.glob("backups/*/LOCK")))

@@ -1,4 +1,4 @@
-"""`start`, `deploy`, `status`, `backup`, `restore` and `stop`, and their older spellings."""
+"""`start`, `deploy`, `status`, `backup`, `restore` and `stop`."""
 import json
 import os
 import subprocess
@@ -137,20 +137,17 @@ class FiveSteps(ProgramTest):
         self.call(*restore)
         self.await_total(25, "--data", "r")
 
-    def test_both_spellings_work_and_a_refusal_has_its_code_and_values(self):
+    def test_a_job_pauses_and_a_refusal_has_its_code_and_values(self):
         self.call("start", "--sql", "job.sql", "--machines", 1, "--partitions", 2)
         self.await_total(20)
-        for pause in "pause", "stop":
-            self.call("ctl", "job", pause)
-            self.wait_for(lambda: self.call("status").stdout.startswith("Paused\n"))
-            self.call("ctl", "job", "resume")
+        self.call("ctl", "job", "pause")
+        self.wait_for(lambda: self.call("status").stdout.startswith("Paused\n"))
+        self.call("ctl", "job", "resume")
         shards = json.loads(self.call("status", "--json").stdout)["shards"]
         missing = max(shard["id"] for shard in shards) + 50  # of the second partition
-        for rewind in "rewind", "restore":
-            reply = json.loads(self.call("ctl", "--json", rewind, missing, 1, code=1).stdout)
-            self.assertEqual(
-                [reply[key] for key in ("error", "reason", "values", "advice")],
-                ["not-found", "no-such-shard", {"shard": str(missing)}, "see `shards`"])
+        reply = json.loads(self.call("ctl", "--json", "rewind", missing, 1, code=1).stdout)
+        self.assertEqual([reply[key] for key in ("error", "reason", "values", "advice")],
+                         ["not-found", "no-such-shard", {"shard": str(missing)}, "see `shards`"])
 
     def test_a_job_that_its_database_refuses_is_not_deployed(self):
         server = logical_server(type(self))

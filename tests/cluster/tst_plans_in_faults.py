@@ -44,10 +44,10 @@ class PlansInFaults(PartitionedTest):
     def test_a_savepoint_is_not_offered_after_its_next_input_has_expired(self):
         self.begin("edge")
         self.job(-1)
-        self.machines[0].ctl("job", "rescale", 2)
+        self.machines[0].ctl("job", "repartition", 2)
         self.machines[0].ctl("job", "deploy", self.folder / "job.sql", "--from-now")
         self.send()
-        self.machines[0].ctl("job", "rescale", 1)
+        self.machines[0].ctl("job", "repartition", 1)
         self.orders.client.api("STREAM.PURGE.ORDERS", seq=10)
         self.assertEqual(self.plan("roll-back", 2)["method"], "savepoint")
 

@@ -200,7 +200,7 @@ class OnCluster(StarTest):
             self.change()
             self.assert_views()
             self.assertIn("dividing the state",
-                          self.call(*ctl, "job", "rescale", partitions).stderr)
+                          self.call(*ctl, "job", "repartition", partitions).stderr)
         self.change()
         self.assert_views()
         stages = json.loads(self.call(*ctl, "status", "--json").stdout)["stages"]

@@ -71,7 +71,7 @@ class TakeOver(ClusterTest):
         second = self.take_over_and_lose_the_first(**job)
         self.append("in.jsonl", *map(str.strip, lines[1500:]))
         self.wait_for(
-            lambda: second.ctl("savepoint", "restore", "kept", check=False).returncode == 0)
+            lambda: second.ctl("savepoint", "rewind", "kept", check=False).returncode == 0)
         self.wait_for(lambda: self.read("out.jsonl").count("\n") >= len(lines))
         self.assertCountEqual([json.loads(row)["offset"]
                                for row in self.read("out.jsonl").splitlines()], range(len(lines)))

@@ -84,7 +84,7 @@ class ReleasedDirectories(ReleasedTest):
                 self.assert_savepoint_restores()
 
     def assert_savepoint_restores(self):
-        restore = [PROGRAM, "ctl", "--connect", "ipc://ctl", "savepoint", "restore", "early"]
+        restore = [PROGRAM, "ctl", "--connect", "ipc://ctl", "savepoint", "rewind", "early"]
         with subprocess.Popen([PROGRAM, "run", "--data", "d", *self.arguments, "--adopt-source",
                                "--predictor", "off", "--listen", "ipc://ctl"],
                               cwd=self.folder) as engine:

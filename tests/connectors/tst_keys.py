@@ -95,7 +95,7 @@ class Keys(SinkTest):
         self.serve()
         self.assertEqual(self.ctl("status", who="vic").returncode, 0)
         changes = ("move 0 1", "split 0", "merge 0 1", "interval 0 300", "checkpoint 0", "drain 0",
-                   "drill kill-node 0", "rescale 8", "balance auto", "undo", "stop")
+                   "drill kill-node 0", "reshard 8", "balance auto", "undo", "stop")
         for words in changes:
             done = self.ctl(*words.split(), who="vic")
             self.assertEqual((done.returncode, "has read-only access" in done.stderr), (5, True), done)

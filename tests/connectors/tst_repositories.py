@@ -177,7 +177,7 @@ class InAFolder(OfEveryPlace, RepositoryTest):
         engine = self.engine("--keep-checkpoints", "9")
         older = self.wait_for(lambda: self.newest(self.saved()).get(0))
         self.saved()
-        self.assertEqual(self.ctl("restore", 0, older["id"]).returncode, 0)
+        self.assertEqual(self.ctl("rewind", 0, older["id"]).returncode, 0)
         self.saved()
         self.stop(engine)
         self.assert_exact()

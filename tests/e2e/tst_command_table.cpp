@@ -153,8 +153,6 @@ void CommandTableTest::briefHelp_hasADozenCommands_andTwentyOptions()
                             "restore"));
     QCOMPARE(entries("ctl --help", command).size(), 12);
     QCOMPARE(entries("run --help", "^  (--[a-z-]+)").size(), 20);
-    QVERIFY(entries("ctl job --help", command).contains(QStringLiteral("pause")));
-    QVERIFY(!entries("ctl job --help", command).contains(QStringLiteral("stop")));
 }
 
 void CommandTableTest::value_hasANameThatSaysSomething()

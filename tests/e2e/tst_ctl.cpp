@@ -410,7 +410,7 @@ void CtlTest::command_thatTakesLong_isWaitedFor()
     QVERIFY(network.listen(slow.toStdString(), "engine").ok());
     const Outcome outcome =
         runProgram({QStringLiteral("ctl"), QStringLiteral("--connect"), slow,
-                    QStringLiteral("restore"), QStringLiteral("0"), QStringLiteral("1")});
+                    QStringLiteral("rewind"), QStringLiteral("0"), QStringLiteral("1")});
     strand.stop();
     network.close("engine");
     QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));

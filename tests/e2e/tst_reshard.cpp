@@ -193,9 +193,9 @@ void ReshardTest::plansOfSeveralSteps_areCarriedOut_alsoByTheNextProcess()
     {
         RunningProgram engine(run(u"plans"_s, kSlowRate));
         QTRY_VERIFY_WITH_TIMEOUT(shardsNow() == 3, 60'000);
-        const Outcome tried = ctl({u"--dry-run"_s, u"rescale"_s, u"9"_s});
+        const Outcome tried = ctl({u"--dry-run"_s, u"reshard"_s, u"9"_s});
         QVERIFY2(tried.out.contains("expected: 6 steps"), qPrintable(described(tried)));
-        QCOMPARE(ctl({u"rescale"_s, u"9"_s}).exitCode, 0);
+        QCOMPARE(ctl({u"reshard"_s, u"9"_s}).exitCode, 0);
         engine.waitForEnd(100);
         engine.kill();
         QVERIFY(engine.waitForEnd(10'000));
@@ -235,7 +235,7 @@ void ReshardTest::rescalingToOneShard_isUndone_soThatEachNodeHasItsSlotsAgain()
     RunningProgram engine(arguments);
     QTRY_COMPARE_WITH_TIMEOUT(places().size(), 6, 60'000);
     const QStringList before = places();
-    QCOMPARE(ctl({u"rescale"_s, u"1"_s}).exitCode, 0);
+    QCOMPARE(ctl({u"reshard"_s, u"1"_s}).exitCode, 0);
     QTRY_COMPARE_WITH_TIMEOUT(places().size(), 1, 60'000);
     QCOMPARE(ctl({u"undo"_s}).exitCode, 0);
     QTRY_COMPARE_WITH_TIMEOUT(places(), before, 60'000);
@@ -310,7 +310,7 @@ void ReshardTest::senseless_isRefused()
     for (const QStringList& words :
          {QStringList{u"split"_s, u"77"_s}, QStringList{u"split"_s, u"0"_s, u"9"_s},
           QStringList{u"merge"_s, u"1"_s, u"1"_s}, QStringList{u"merge"_s, u"0"_s, u"77"_s},
-          QStringList{u"drain"_s, u"9"_s}, QStringList{u"rescale"_s, u"5000"_s},
+          QStringList{u"drain"_s, u"9"_s}, QStringList{u"reshard"_s, u"5000"_s},
           QStringList{u"cancel"_s}, QStringList{u"cancel"_s, u"--shard"_s, u"0"_s},
           QStringList{u"member"_s, u"remove"_s, u"0"_s}}) {
         const Outcome refused = ctl(words);

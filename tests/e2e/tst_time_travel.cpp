@@ -231,7 +231,7 @@ int TimeTravelTest::oldestListed(int shard) const
 {
     const QRegularExpression list(QStringLiteral("use one of (\\d+)"));
     for (const QDeadlineTimer deadline(60'000); !deadline.hasExpired();) {
-        const Outcome refused = ctl(QStringLiteral("restore %1 999999").arg(shard));
+        const Outcome refused = ctl(QStringLiteral("rewind %1 999999").arg(shard));
         const auto found = list.match(QString::fromUtf8(refused.err));
         if (found.hasMatch()) return found.captured(1).toInt();
         QTest::qWait(50);
@@ -243,7 +243,7 @@ Outcome TimeTravelTest::restoreOldest(int shard, const QString& more) const
 {
     Outcome outcome;
     for (int i = 0; i < 20 && outcome.exitCode != 0; ++i) {
-        outcome = ctl(QStringLiteral("restore %1 %2").arg(shard).arg(oldestListed(shard)) + more);
+        outcome = ctl(QStringLiteral("rewind %1 %2").arg(shard).arg(oldestListed(shard)) + more);
         // The oldest checkpoint may expire before the command arrives, or while it runs.
         if (!outcome.err.contains("is not retained") && !outcome.err.contains("has just expired"))
             break;
@@ -269,7 +269,7 @@ void TimeTravelTest::restore_aShardWhileItRuns_changesNothingInTheEnd()
             QVERIFY2(done.out.contains("is restored to checkpoint"), done.out.constData());
         }
         const Outcome stale =
-            ctl(QStringLiteral("restore 1 %1 --expect-version 1").arg(oldestListed(1)));
+            ctl(QStringLiteral("rewind 1 %1 --expect-version 1").arg(oldestListed(1)));
         QCOMPARE(stale.exitCode, 5);
         QVERIFY(ctl(QStringLiteral("events")).out.contains("is restored to checkpoint"));
         QVERIFY(ctl(QStringLiteral("raft")).out.contains("restored to checkpoint"));
@@ -295,12 +295,12 @@ void TimeTravelTest::restore_toWhatIsNotThere_isRefused()
         + QStringList{QStringLiteral("--listen"), endpoint()};
     RunningProgram program(arguments);
     // Until the frames after that checkpoint have passed the limit and their segments are removed.
-    const QString restore = QStringLiteral("restore 0 %1").arg(oldestListed(0));
+    const QString restore = QStringLiteral("rewind 0 %1").arg(oldestListed(0));
     QTRY_COMPARE_WITH_TIMEOUT(ctl(restore + QStringLiteral(" --dry-run")).exitCode, 3, 60'000);
     const Outcome gone = ctl(restore);
     QCOMPARE(gone.exitCode, 3);
     QCOMPARE(missingIn(gone.err, {"frames ", " of shard 0 were deleted by retention"}), QString());
-    const Outcome nowhere = ctl(QStringLiteral("restore 77 1"));
+    const Outcome nowhere = ctl(QStringLiteral("rewind 77 1"));
     QCOMPARE(nowhere.exitCode, 1);
     finish(program, arguments);
     QCOMPARE(ask(QStringLiteral("results")).out, rows_.resultsAsOf(rows_.end()));

@@ -93,7 +93,7 @@ def move_pauses(folder, *flags):
     """Merges all shards into one, and moves that three times while records arrive."""
     engine = start(folder, "--listen", f"ipc://{folder}/engine", *flags)
     try:
-        ask(folder, "rescale 1")
+        ask(folder, "reshard 1")
         status = ask(folder, "status", lambda now: len(now["shards"]) == 1)
         threading.Thread(target=feed, args=(folder, engine), daemon=True).start()
         shard, pauses = status["shards"][0], []

@@ -78,7 +78,7 @@ class StateMemory(ProgramTest):
     def test_reshards_a_savepoint_and_a_kill_lose_nothing(self):
         engine = self.start(*SUM, *LIMIT, "--standby", "all")
         for words in ("split 0", "move 1 0", "savepoint create 1 kept", "drill kill-node 0",
-                      "savepoint restore kept", "merge 0 2"):
+                      "savepoint rewind kept", "merge 0 2"):
             self.write(8000)
             self.wait_for(lambda: (self.status() or {}).get("records_applied") == self.rows)
             self.wait_for(lambda: self.ctl(*words.split()).returncode == 0)

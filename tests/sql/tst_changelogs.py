@@ -84,7 +84,7 @@ class Rows(ChangelogTest):
                 stream.change(500)
                 self.append("t.jsonl", *stream.take_lines())
                 self.wait_for(lambda: (self.status() or {}).get("records_applied"))
-                self.wait_for(lambda: self.ctl("rescale", shards).returncode == 0)
+                self.wait_for(lambda: self.ctl("reshard", shards).returncode == 0)
                 self.wait_for(lambda: len(self.status()["shards"]) == 1 + 2 * shards)
             engine.kill()
             engine.wait()

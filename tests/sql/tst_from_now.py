@@ -123,7 +123,7 @@ class FromNow(ProgramTest):
         for minute, shards in enumerate((1, 3)):
             for key in "abcdef":
                 self.feed(2, minute, key)
-            self.wait_for(lambda: self.ctl("rescale", shards).returncode == 0)
+            self.wait_for(lambda: self.ctl("reshard", shards).returncode == 0)
             self.wait_for(lambda: len(self.status()["shards"]) == 1 + 2 * shards)
         self.wait_for(lambda: self.status()["records_applied"] == 24)
         engine.terminate()

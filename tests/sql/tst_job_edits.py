@@ -156,7 +156,7 @@ class Views(EditTest):
         views = {"pieces": PIECES}
         for count in 3, 1:
             engine = self.start(*self.job(**views)[4:])
-            self.wait_for(lambda c=count: self.ctl("rescale", c).returncode == 0)
+            self.wait_for(lambda c=count: self.ctl("reshard", c).returncode == 0)
             self.wait_for(lambda c=count: len((status := self.status())["shards"])
                           == 1 + c * len({one["stage"] for one in status["shards"]} - {0}))
             engine.terminate()

@@ -64,8 +64,8 @@ class StageStatus(ProgramTest):
         self.append("t.csv", *(f"{k},2,{START + 20_000}" for k in range(30)),
                     f"1,1,{START + 30_000}")
         self.until(lambda status: status["stages"][1]["rows_in"] == 51)
-        self.succeed("savepoint", "restore", "early")
-        self.succeed("rescale", 1)
+        self.succeed("savepoint", "rewind", "early")
+        self.succeed("reshard", 1)
         self.until(lambda status: len(status["shards"]) == 3)
         self.append("t.csv", f"1,1,{START + 40_000}")
         self.until(lambda status: status["records_in"] == 55)

@@ -149,12 +149,10 @@ void addPlans(CLI::App& ctl, const Flags& flags, int& exitCode)
     });
     ctl.add_subcommand("rebalance", "move shards to even out the nodes' load")
         ->callback([flags, &exitCode] { exitCode = tell(*flags, RebalanceCommand{}); });
-    for (CLI::App* const reshard :
-         addSpellings(ctl, "reshard", "rescale", "split or merge shards to reach this number")) {
-        reshard->add_option("shards", flags->count)->required();
-        reshard->callback(
-            [flags, &exitCode] { exitCode = tell(*flags, RescaleCommand{flags->count}); });
-    }
+    command = ctl.add_subcommand("reshard", "split or merge shards to reach this number");
+    command->add_option("shards", flags->count)->required();
+    command->callback(
+        [flags, &exitCode] { exitCode = tell(*flags, RescaleCommand{flags->count}); });
     command = ctl.add_subcommand("cancel", "cancel the remaining steps of a plan");
     command->add_option("plan", flags->plan, "plan number from `plans` (the latest)");
     CLI::Option* shard =
@@ -259,12 +257,10 @@ void addSavepoints(CLI::App& ctl, const Flags& flags, int& exitCode)
     create->add_option("shard", flags->shard)->required();
     addOption(*create, "name NAME", flags->word, "name of the savepoint (savepoint-N)");
     create->add_option("--checkpoint", flags->checkpoint, "checkpoint id (the newest)");
-    const auto [rewind, older] =
-        addSpellings(*group, "rewind", "restore", "replay a shard from its savepoint");
+    CLI::App* const rewind = group->add_subcommand("rewind", "replay a shard from its savepoint");
     CLI::App* const release = group->add_subcommand("release", "stop keeping a savepoint");
     for (CLI::App* command :
-         {add(SavepointAction::kRestore, rewind), add(SavepointAction::kRestore, older),
-          add(SavepointAction::kRelease, release)})
+         {add(SavepointAction::kRestore, rewind), add(SavepointAction::kRelease, release)})
         addOption(*command, "name NAME", flags->word, "name from `savepoints`")->required();
 }
 
@@ -320,18 +316,17 @@ void addAutoscaling(CLI::App& ctl, const Flags& flags, int& exitCode)
 
 void addRewind(CLI::App& ctl, const Flags& flags, int& exitCode)
 {
-    const char* const help = "replay a shard from a checkpoint retained by --keep-checkpoints";
-    for (CLI::App* const command : addSpellings(ctl, "rewind", "restore", help)) {
-        command->add_option("shard", flags->shard)->required();
-        command
-            ->add_option("checkpoint", flags->checkpoint,
-                         "checkpoint id; for an unknown id, the error lists the available ones")
-            ->required();
-        command->callback([flags, &exitCode] {
-            exitCode = tell(*flags,
-                            RestoreCommand{ShardId{flags->shard}, CheckpointId{flags->checkpoint}});
-        });
-    }
+    CLI::App* const command = ctl.add_subcommand(
+        "rewind", "replay a shard from a checkpoint retained by --keep-checkpoints");
+    command->add_option("shard", flags->shard)->required();
+    command
+        ->add_option("checkpoint", flags->checkpoint,
+                     "checkpoint id; for an unknown id, the error lists the available ones")
+        ->required();
+    command->callback([flags, &exitCode] {
+        exitCode =
+            tell(*flags, RestoreCommand{ShardId{flags->shard}, CheckpointId{flags->checkpoint}});
+    });
 }
 
 void addChanges(CLI::App& ctl, const Flags& flags, int& exitCode)

@@ -215,35 +215,29 @@ void addCtlJobCommands(CLI::App& ctl, const CtlConnection& connection, int& exit
     job.add_subcommand("versions", "list the job's versions")->callback([connection, &exitCode] {
         exitCode = printOutcome(listJobVersions(connection));
     });
-    const auto runs = [&](JobAction action, CLI::App* command) {
-        return command->callback([connection, flags, action, &exitCode] {
+    const auto add = [&](JobAction action, const char* name, const char* help) {
+        return job.add_subcommand(name, help)->callback([connection, flags, action, &exitCode] {
             flags->command.action = action;
             exitCode = printOutcome(manageJob(connection, *flags));
         });
     };
-    const auto add = [&](JobAction action, const char* help) {
-        return runs(action, job.add_subcommand(nameOf(action), help));
-    };
-    const auto addRenamed = [&](JobAction action, const char* name, const char* help) {
-        const auto [current, older] = addSpellings(job, name, nameOf(action), help);
-        return std::array{runs(action, current), runs(action, older)};
-    };
     ManageJobCommand& command = flags->command;
-    CLI::App* const deploy = add(JobAction::kDeploy, olderSpellingOf("foreshard deploy").c_str());
+    CLI::App* const deploy =
+        add(JobAction::kDeploy, "deploy", olderSpellingOf("foreshard deploy").c_str());
     addOption(*deploy, "file FILE", flags->file, "the SQL statements")->required();
     addConfirmations(*deploy, *flags);
-    CLI::App* const back = add(JobAction::kRollBack, "return to an earlier version");
+    CLI::App* const back = add(JobAction::kRollBack, "roll-back", "return to an earlier version");
     back->add_option("version", command.version, "number from `job versions`")->required();
     back->add_flag("--no-savepoint", flags->skipsSavepoint,
                    "do not continue from the state in which that version ended");
     addConfirmations(*back, *flags);
-    for (CLI::App* const one :
-         addRenamed(JobAction::kRescale, "repartition", "change the number of partitions"))
-        one->add_option("partitions", command.partitions, "the new number")->required();
-    addRenamed(JobAction::kBackUp, "backup", "write a backup on one of the cluster's machines");
-    addRenamed(JobAction::kStop, "pause", "stop reading the sources, and keep serving the results");
-    add(JobAction::kResume, "read the sources again");
-    add(JobAction::kCancel, "abandon the change that is being prepared");
+    add(JobAction::kRescale, "repartition", "change the number of partitions")
+        ->add_option("partitions", command.partitions, "the new number")
+        ->required();
+    add(JobAction::kBackUp, "backup", "write a backup on one of the cluster's machines");
+    add(JobAction::kStop, "pause", "stop reading the sources, and keep serving the results");
+    add(JobAction::kResume, "resume", "read the sources again");
+    add(JobAction::kCancel, "cancel", "abandon the change that is being prepared");
 }
 
 void addDeployCommand(CLI::App& app, int& exitCode)

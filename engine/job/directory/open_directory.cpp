@@ -83,7 +83,7 @@ Status checkShardCount(const DirectorySettings& wanted, const AssignmentState& s
         return Error{Errc::kInvalid, data + " has " + has + ", not " + asked
                                          + ": the shard count is stored with the data: omit "
                                            "--shards, and change the count with `foreshard ctl "
-                                           "rescale "
+                                           "reshard "
                                          + asked + "`"};
     }
     if (wanted.log)

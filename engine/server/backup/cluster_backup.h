@@ -16,7 +16,7 @@ struct ClusterBackup {
     std::string to;
     bool stops = false;                 // the sources stay stopped
     bool withHistory = false;           // all the input that the logs retain
-    bool withOlderCheckpoints = false;  // for `ctl restore`
+    bool withOlderCheckpoints = false;  // for `ctl rewind`
     bool isCatalogOnly = false;
     Nanos patience = 60s;  // for the savepoint
     // Sends a command to the leader; a refusal is an error. Any thread.

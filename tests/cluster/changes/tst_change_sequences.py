@@ -267,7 +267,7 @@ class Sequences(ChangingCluster):
 
     def repartition(self):
         count = 1 + (len(self.running()["partitions"]) + self.random.randrange(2)) % 3
-        self.assertFalse(self.change(self.model.job, "rescale", count)["discards"])
+        self.assertFalse(self.change(self.model.job, "repartition", count)["discards"])
 
     def roll_back(self):
         """The rows of a topic cannot be taken back."""
@@ -290,7 +290,7 @@ class Sequences(ChangingCluster):
         self.check_sinks()
 
     def back_up(self):
-        done = self.run_task("back-up", is_done=lambda _, done: done.returncode == 0, seconds=1,
+        done = self.run_task("backup", is_done=lambda _, done: done.returncode == 0, seconds=1,
                              sends=False)
         path = pathlib.Path(done.stdout.split()[-1]).rename(self.folder / f"b{len(self.story)}")
         self.backup = path, self.model.save(), len(self.running()["partitions"])

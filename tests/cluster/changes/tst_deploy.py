@@ -89,7 +89,7 @@ class Deploy(ProgramTest):
     def test_a_job_is_deployed_changed_and_rolled_back_while_the_leader_stays_dead(self):
         self.up(machines=3, partitions=2)
         self.assertIn("no job yet", self.call("cluster", "status", "--data", "c/m0").stdout)
-        self.assertIn("no job yet", self.refusal("stop"))
+        self.assertIn("no job yet", self.refusal("pause"))
         self.assertIn("line 6", self.refusal("deploy", self.job("summ")))
         self.assertEqual(self.ctl("job", "deploy", self.job()).stdout, "version 1 is running\n")
         self.assert_sink(sum)
@@ -143,18 +143,18 @@ class Deploy(ProgramTest):
         self.call("cluster", "settings", "--data", "c/m0", "--config", "settings.toml", "--sql",
                   self.job())
         self.assert_sink(sum)
-        self.ctl("job", "stop")
+        self.ctl("job", "pause")
         self.orders.send(10)
-        backup = pathlib.Path(self.ctl("job", "back-up").stdout.split()[-1])
+        backup = pathlib.Path(self.ctl("job", "backup").stdout.split()[-1])
         self.assertTrue((backup / "BACKUP").exists())
         status = self.json("status")
         self.assertEqual((status["job"]["phase"], status["records_applied"]), ("stopped", 60))
-        self.assertIn("resume it first", self.refusal("rescale", 2))
+        self.assertIn("resume it first", self.refusal("repartition", 2))
         self.ctl("job", "resume")
 
         edited = self.job(more="CREATE MATERIALIZED VIEW everything AS SELECT count(*) FROM t;")
         self.assertIn("shops is kept", self.ctl("job", "deploy", edited).stderr)
-        self.ctl("job", "rescale", 2)
+        self.ctl("job", "repartition", 2)
 
         self.orders.send(10)
         self.assert_sink(sum)
@@ -191,7 +191,7 @@ class Deploy(ProgramTest):
         self.up()
         self.ctl("job", "deploy", self.file_job("shops"))
         self.wait_for(lambda: self.sink() == {"a": 5})
-        self.ctl("job", "stop")
+        self.ctl("job", "pause")
         lock, = self.folder.glob("shops*.csv.lock")
         lock.unlink()
         lock.mkdir()
@@ -204,7 +204,7 @@ class Deploy(ProgramTest):
         self.append("in.csv", "a,2")
         self.refusal("roll-back", 1, "--no-savepoint", *replace)
         self.await_partitions(lambda row: row["state"] == "failing" and row["restarts"] > 1)
-        self.refusal("rescale", 2)
+        self.refusal("repartition", 2)
         lock.rmdir()
 
         self.await_partitions(lambda row: row["state"] == "running")
@@ -371,14 +371,14 @@ class Deploy(ProgramTest):
         self.job(options=", user = 'reader', password = '${HOME}'")
         self.assertIn("read-only", remote("viewer", "job", "deploy", "job.sql", code=None).stderr)
         remote("operator", "job", "deploy", "job.sql")
-        self.assertIn("read-only", remote("viewer", "job", "stop", code=None).stderr)
+        self.assertIn("read-only", remote("viewer", "job", "pause", code=None).stderr)
         versions = json.loads(remote("operator", "--json", "job", "versions").stdout)["versions"]
         self.assertEqual(versions[0]["sql"], (self.folder / "job.sql").read_text())
         seen = remote("viewer", "--json", "job", "versions").stdout
         self.assertNotRegex(seen, "HOME|Per shop")
         self.assertRegex(seen, "(?s)an-operator.*GROUP BY shop")
         self.serve("--no-deploy")
-        self.assertIn("--no-deploy", self.refusal("stop"))
+        self.assertIn("--no-deploy", self.refusal("pause"))
 
 
 if __name__ == "__main__":

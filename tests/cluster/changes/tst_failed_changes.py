@@ -18,7 +18,7 @@ class RecreatedSource(GenerationTest):
         self.change("--partitions", 2)
         job = "--config", self.job(BY_SHOP), "--reprocess"
         self.change(*job, "--dry-run")
-        self.machines[0].ctl("job", "stop")
+        self.machines[0].ctl("job", "pause")
         self.orders.client.api("STREAM.DELETE.ORDERS")
         self.orders.client.stream("ORDERS", "orders.*")
         for count in 10, 50:  # fewer messages than were read, and then more
