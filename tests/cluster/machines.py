@@ -87,6 +87,10 @@ class Machine(Service):
         return self.host.run(PROGRAM, "ctl", "--connect", f"ipc://{self.data}/ctl.sock", *arguments,
                              **how)
 
+    def deploy(self, *arguments, **how):
+        return self.host.run(PROGRAM, "deploy", "--connect", f"ipc://{self.data}/ctl.sock",
+                             *arguments, **how)
+
     def key(self):
         return (self.host.seen / self.name / "keys/curve.pub").read_text().strip()
 

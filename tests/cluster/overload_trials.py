@@ -91,8 +91,8 @@ class Overload(SteadyInput):
 
         began = time.monotonic()
         (self.folder / "job.sql").write_text(self.job(5))
-        subprocess.run([PROGRAM, "ctl", "--connect", f"ipc://{self.machines[0].data}/ctl.sock",
-                        "job", "deploy", self.folder / "job.sql", "--from-now"], check=True)
+        subprocess.run([PROGRAM, "deploy", "--connect", f"ipc://{self.machines[0].data}/ctl.sock",
+                        self.folder / "job.sql", "--from-now"], check=True)
         tell(f"deployed in {time.monotonic() - began:.0f} s")
 
         time.sleep(30)

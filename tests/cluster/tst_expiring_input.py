@@ -126,7 +126,7 @@ class ExpiringInputTest(PartitionedTest):
         self.begin(orders, query=query % "")
 
         self.feed_and_purge(orders)
-        self.machine.ctl("job", "deploy", self.folder / "changed.sql", "--from-now")
+        self.machine.deploy(self.folder / "changed.sql", "--from-now")
         self.feed_and_purge(orders)
         self.machine.call("cluster", "settings", "--partitions", 2)
         self.feed_and_purge(orders)

@@ -45,7 +45,7 @@ class PlansInFaults(PartitionedTest):
         self.begin("edge")
         self.job(-1)
         self.machines[0].ctl("job", "repartition", 2)
-        self.machines[0].ctl("job", "deploy", self.folder / "job.sql", "--from-now")
+        self.machines[0].deploy(self.folder / "job.sql", "--from-now")
         self.send()
         self.machines[0].ctl("job", "repartition", 1)
         self.orders.client.api("STREAM.PURGE.ORDERS", seq=10)

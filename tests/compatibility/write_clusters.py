@@ -76,7 +76,8 @@ def write_job(cluster: ArchivedCluster, factor: int) -> None:
 def deploy_versions(cluster: ArchivedCluster) -> None:
     for factor in 2, 1:
         write_job(cluster, factor)
-        cluster.job("deploy", "job.sql", "--reprocess")
+        done = cluster.call("deploy", "--data", cluster.leader(), "job.sql", "--reprocess")
+        assert done.returncode == 0, done.stderr
     (cluster.folder / "versions.json").write_text(cluster.job("versions", "--json"))
 
 

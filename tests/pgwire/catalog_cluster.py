@@ -57,14 +57,14 @@ class CatalogTest(OperatorClient, ProgramTest):
         _, self.port, _, _, self.password = self.read("foreshard-cluster/pgpass").strip().split(":")
         self.db = self.connect()
 
-    def operate(self, *words):
-        """The output of a `ctl` command that must succeed.
+    def operate(self, *words, command="ctl"):
+        """The output of a command that must succeed.
 
         A new worker answers queries before its first report has reached the coordinator, which
         refuses commands for the partition until then.
         """
         def answer():
-            done = self.call("ctl", "--connect", self.endpoint, *words, code=None)
+            done = self.call(command, "--connect", self.endpoint, *words, code=None)
             return "is starting: try again in a moment" not in done.stderr and done
         done = self.wait_for(answer)
         self.assertEqual(done.returncode, 0, done.stderr)

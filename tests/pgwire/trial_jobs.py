@@ -122,7 +122,7 @@ class TwentyJobs(EventsTest):
         for name, total in [("deployed", "sum(n)"), ("reprocessed", "sum(n + 1)")]:
             self.append(f"{name}.sql", f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');",
                         f"CREATE MATERIALIZED VIEW deployed AS SELECT {total} AS total FROM i")
-            self.machines[0].ctl("job", "deploy", self.folder / f"{name}.sql", "--reprocess")
+            self.machines[0].deploy(self.folder / f"{name}.sql", "--reprocess")
             yield name
 
     def test_the_trouble_of_one_job_does_not_pause_the_others(self):

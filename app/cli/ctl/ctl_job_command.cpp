@@ -222,10 +222,6 @@ void addCtlJobCommands(CLI::App& ctl, const CtlConnection& connection, int& exit
         });
     };
     ManageJobCommand& command = flags->command;
-    CLI::App* const deploy =
-        add(JobAction::kDeploy, "deploy", olderSpellingOf("foreshard deploy").c_str());
-    addOption(*deploy, "file FILE", flags->file, "the SQL statements")->required();
-    addConfirmations(*deploy, *flags);
     CLI::App* const back = add(JobAction::kRollBack, "roll-back", "return to an earlier version");
     back->add_option("version", command.version, "number from `job versions`")->required();
     back->add_flag("--no-savepoint", flags->skipsSavepoint,

@@ -23,6 +23,13 @@ STEPS = 5
 INPUTS = 2
 
 
+def ask_about_job(machine, words, *flags):
+    """Runs `deploy`, or another action with `ctl job`."""
+    if words[0] == "deploy":
+        return machine.deploy(*flags, *words[1:], check=False)
+    return machine.ctl(*flags, "job", *words, check=False)
+
+
 def processes_naming(*words):
     for path in pathlib.Path("/proc").glob("[0-9]*/cmdline"):
         with contextlib.suppress(OSError):
@@ -155,8 +162,7 @@ class ChangingCluster(PartitionedTest):
         """The first attempt usually has a fault within `seconds`. Returns the task's outcome."""
         for attempt in range(4):
             with concurrent.futures.ThreadPoolExecutor() as pool:
-                command = pool.submit(self.random.choice(self.machines).ctl, "job", *words,
-                                      check=False)
+                command = pool.submit(ask_about_job, self.random.choice(self.machines), words)
                 concurrent.futures.wait([command], self.random.uniform(0, seconds))
                 if sends:
                     self.send(ordinary=0)
@@ -194,7 +200,7 @@ class Sequences(ChangingCluster):
 
     def plan(self, *words):
         def answer():
-            done = self.leader().ctl("--json", "--dry-run", "job", *words, check=False)
+            done = ask_about_job(self.leader(), words, "--json", "--dry-run")
             return "try again in a moment" not in done.stderr and done
         done = self.wait_for(answer)
         self.assertEqual(done.returncode, 0, done.stderr)

@@ -107,10 +107,10 @@ class ClusterSettings(Table, ProgramTest):
         return self.call("cluster", "settings", "--data", "c/m0", *self.JOB, *flags, code=code)
 
 
-class CtlJob(ClusterSettings):
+class Deploy(ClusterSettings):
     def change(self, *flags, code=0, before=()):
-        return self.call("ctl", "--connect", f"ipc://{self.folder}/c/m0/ctl.sock", *before, "job",
-                         "deploy", "job.sql", *flags, code=code)
+        return self.call("deploy", "--connect", f"ipc://{self.folder}/c/m0/ctl.sock", *before,
+                         "job.sql", *flags, code=code)
 
     def begin(self):
         super().begin()

@@ -39,11 +39,16 @@ class Deploy(ProgramTest):
         return self.call("ctl", "--connect", f"ipc://{self.cluster}/{self.machine}/ctl.sock",
                          *words, code=code)
 
+    def deploy(self, *words, code=0):
+        return self.call("deploy", "--connect", f"ipc://{self.cluster}/{self.machine}/ctl.sock",
+                         *words, code=code)
+
     def json(self, *words):
         return json.loads(self.ctl("--json", *words, code=None).stdout or "{}")
 
-    def refusal(self, *words):
-        done = self.ctl("job", *words, code=None)
+    def refusal(self, action, *words):
+        done = (self.deploy(*words, code=None) if action == "deploy"
+                else self.ctl("job", action, *words, code=None))
         self.assertNotEqual(done.returncode, 0, done.stdout)
         return done.stderr
 
@@ -91,7 +96,7 @@ class Deploy(ProgramTest):
         self.assertIn("no job yet", self.call("cluster", "status", "--data", "c/m0").stdout)
         self.assertIn("no job yet", self.refusal("pause"))
         self.assertIn("line 6", self.refusal("deploy", self.job("summ")))
-        self.assertEqual(self.ctl("job", "deploy", self.job()).stdout, "version 1 is running\n")
+        self.assertEqual(self.deploy(self.job()).stdout, "version 1 is running\n")
         self.assert_sink(sum)
         leader = next(one["name"] for one in self.json("status")["machines"] if one["leads"])
         self.kill(leader)
@@ -99,7 +104,7 @@ class Deploy(ProgramTest):
         self.await_partitions(lambda row: row["state"] == "running" and row["machine"] != leader)
 
         self.assertIn("--reprocess", self.refusal("deploy", self.job("count")))
-        self.ctl("job", "deploy", "job.sql", "--reprocess")
+        self.deploy("job.sql", "--reprocess")
         self.orders.send(40)
         self.assert_sink(len)
         self.await_bookmarks()
@@ -120,12 +125,12 @@ class Deploy(ProgramTest):
         self.output = "CREATE MATERIALIZED VIEW totals AS"
         self.up(f'sink = "sqlite:{self.folder}/out.db?table=shops"', 'policy = "fixed:60000"',
                 partitions=2)
-        self.ctl("job", "deploy", self.job())
+        self.deploy(self.job())
         self.assert_sink(sum)
         self.orders.send(80)  # after the checkpoints of the start
         self.assert_sink(sum)
         self.await_bookmarks()
-        self.ctl("job", "deploy", self.job("count"), "--reprocess")
+        self.deploy(self.job("count"), "--reprocess")
         self.orders.client.api("STREAM.PURGE.ORDERS")
         self.orders.send(40)
         self.assert_sink(len)
@@ -153,7 +158,7 @@ class Deploy(ProgramTest):
         self.ctl("job", "resume")
 
         edited = self.job(more="CREATE MATERIALIZED VIEW everything AS SELECT count(*) FROM t;")
-        self.assertIn("shops is kept", self.ctl("job", "deploy", edited).stderr)
+        self.assertIn("shops is kept", self.deploy(edited).stderr)
         self.ctl("job", "repartition", 2)
 
         self.orders.send(10)
@@ -164,7 +169,7 @@ class Deploy(ProgramTest):
 
     def test_a_failing_job_can_be_replaced(self):
         self.up()
-        self.ctl("job", "deploy", self.job())
+        self.deploy(self.job())
         self.assert_sink(sum)
         with contextlib.closing(sqlite3.connect(self.folder / "out.db", timeout=60)) as sink:
             sink.execute("""CREATE TRIGGER bound BEFORE INSERT ON shops WHEN new.n > 100
@@ -172,7 +177,7 @@ class Deploy(ProgramTest):
         self.orders.send(100)
         self.await_partitions(lambda row: row["state"] == "failing")
 
-        self.ctl("job", "deploy", self.job("count"), "--reprocess")
+        self.deploy(self.job("count"), "--reprocess")
 
         self.assert_sink(len)
 
@@ -189,7 +194,7 @@ class Deploy(ProgramTest):
     def test_a_stopped_job_that_fails_is_replaced_and_a_blocked_rollback_completes_later(self):
         self.append("in.csv", "shop,n", "a,1")
         self.up()
-        self.ctl("job", "deploy", self.file_job("shops"))
+        self.deploy(self.file_job("shops"))
         self.wait_for(lambda: self.sink() == {"a": 5})
         self.ctl("job", "pause")
         lock, = self.folder.glob("shops*.csv.lock")
@@ -199,7 +204,7 @@ class Deploy(ProgramTest):
         self.await_partitions(lambda row: row["state"] == "failing" and row["restarts"] > 1)
 
         replace = "--reprocess", "--accept-partial"
-        said = self.ctl("job", "deploy", self.file_job("x"), *replace).stderr
+        said = self.deploy(self.file_job("x"), *replace).stderr
         self.assertIn("x.csv receives only new outputs if", said)
         self.append("in.csv", "a,2")
         self.refusal("roll-back", 1, "--no-savepoint", *replace)
@@ -215,10 +220,10 @@ class Deploy(ProgramTest):
         job = self.file_job
         self.append("in.csv", "shop,n", "a,1", "a,2")
         self.up(partitions=2)
-        self.ctl("job", "deploy", job("shops"))
+        self.deploy(job("shops"))
         self.wait_for(lambda: self.sink() == {"a": 15})
         self.assertIn("does not exist", self.refusal("deploy", job("x", "no.csv"), "--reprocess"))
-        self.ctl("job", "deploy", job("x"), "--reprocess")
+        self.deploy(job("x"), "--reprocess")
         self.append("in.csv", "a,3")
         detached = self.read("shops.p0.csv")
         with mock.patch.dict(os.environ, FORESHARD_CRASH_AT="change.built:1"):
@@ -243,20 +248,20 @@ class Deploy(ProgramTest):
     def test_a_file_is_in_doubt_after_a_single_exit_of_its_worker(self):
         self.append("in.csv", "shop,n", "a,1")
         self.up()
-        self.ctl("job", "deploy", self.file_job("shops"))
-        plan = "--dry-run", "job", "deploy", self.file_job("x"), "--reprocess"
-        self.assertNotIn("lost rows", str(self.ctl(*plan)))
+        self.deploy(self.file_job("shops"))
+        plan = "--dry-run", self.file_job("x"), "--reprocess"
+        self.assertNotIn("lost rows", str(self.deploy(*plan)))
 
         os.kill(worker_pids(types.SimpleNamespace(data=self.cluster / "m0"))[0], signal.SIGKILL)
         self.await_partitions(lambda row: row["restarts"] > 0)
 
-        self.assertIn("in.csv may have lost rows", str(self.ctl(*plan)))
+        self.assertIn("in.csv may have lost rows", str(self.deploy(*plan)))
 
     def test_a_file_that_is_replaced_before_its_worker_notices_loses_no_rows(self):
         self.append("in.csv", "shop,n", "a,1", "a,2")
         self.up("rate = 1")
         self.append("in.csv", *["b,0"] * 1000)  # a backlog, which the worker reads first
-        self.ctl("job", "deploy", self.file_job("shops"))
+        self.deploy(self.file_job("shops"))
         self.wait_for(lambda: self.json("status").get("records_applied", 0) > 3)
         self.append("new.csv", "shop,n", "c,1")
         (self.folder / "new.csv").replace(self.folder / "in.csv")
@@ -279,7 +284,7 @@ class Deploy(ProgramTest):
                     WITH (path = '{self.folder}/{table}.csv');
                 CREATE MATERIALIZED VIEW of_{table} AS
                     SELECT shop, {name}(n) FROM {table} GROUP BY shop;""" for table in "ab"))
-        self.ctl("job", "deploy", "sum.sql")
+        self.deploy("sum.sql")
         self.wait_for(lambda: "b,0" in self.call("results", "--data", self.cluster / "m0",
                                                  "--view", "of_b").stdout)
         self.append("new.csv", "shop,n", *["c,1"] * 1000)
@@ -294,16 +299,16 @@ class Deploy(ProgramTest):
         other = NatsOrders(self, inputs=1, keyed=False)
         other.send(20_000)
         self.up("rate = 100")
-        self.ctl("job", "deploy", self.job())
+        self.deploy(self.job())
         self.assert_sink(sum)
-        self.ctl("job", "deploy", self.job(more=f"""
+        self.deploy(self.job(more=f"""
             CREATE TABLE u (shop TEXT) WITH (uri = '{other.uri}');
             CREATE MATERIALIZED VIEW unknown AS SELECT DISTINCT t.shop FROM t
                 LEFT JOIN u ON u.shop = t.shop WHERE u.shop IS NULL"""))
         other.server.kill()
         self.await_partitions(lambda row: row["state"] == "failing")
 
-        self.ctl("job", "deploy", self.job(), "--reprocess", "--accept-partial")
+        self.deploy(self.job(), "--reprocess", "--accept-partial")
 
         self.orders.send(5)
         self.assert_sink(sum)
@@ -311,7 +316,7 @@ class Deploy(ProgramTest):
     def test_a_cluster_starts_with_a_failing_job_so_that_it_can_be_replaced(self):
         self.append("in.csv", "shop,n", "a,1", "a,2")
         self.up()
-        self.ctl("job", "deploy", self.file_job("shops"))
+        self.deploy(self.file_job("shops"))
         self.wait_for(lambda: self.sink() == {"a": 15})
         self.call("cluster", "down", "--data", self.cluster)
         (self.folder / "in.csv").write_text("shop,n\na,4\n")
@@ -320,7 +325,7 @@ class Deploy(ProgramTest):
 
         self.assertIn("in.csv has changed", started.stderr)
         self.await_partitions(lambda row: row["state"] == "failing" and row["restarts"] > 1)
-        self.ctl("job", "deploy", self.file_job("x"), "--reprocess", "--accept-partial")
+        self.deploy(self.file_job("x"), "--reprocess", "--accept-partial")
         self.await_partitions(lambda row: row["state"] == "running")
 
     def serve(self, *flags):
@@ -343,7 +348,7 @@ class Deploy(ProgramTest):
     def test_results_need_no_variable_that_only_the_machines_have(self):
         with unittest.mock.patch.dict(os.environ, SHOP_PASSWORD="sesame"):
             self.up(machines=2, partitions=2)
-        self.ctl("job", "deploy", self.job(
+        self.deploy(self.job(
             more="CREATE MATERIALIZED VIEW v AS SELECT count(*) AS n FROM t",
             options=", user = 'reader', password = '${SHOP_PASSWORD}'"))
         self.await_partitions(lambda row: row["state"] == "running")
@@ -352,8 +357,8 @@ class Deploy(ProgramTest):
 
     def test_only_an_operator_deploys_and_sees_the_connections(self):
         self.up(machines=2)
-        on_node = self.call("ctl", "--connect", f"ipc://{self.cluster}/m1/ctl.sock", "job",
-                            "deploy", self.job(), code=None)
+        on_node = self.call("deploy", "--connect", f"ipc://{self.cluster}/m1/ctl.sock",
+                            self.job(), code=None)
         self.assertIn("read-only", on_node.stderr)
         for role in "viewer", "operator":
             self.call("keys", "new", role)
@@ -362,15 +367,15 @@ class Deploy(ProgramTest):
         address = f"tcp://127.0.0.1:{reserve_port()}"
         self.serve("--listen", address)
 
-        def remote(role, *words, code=0):
-            return self.call("ctl", "--connect", address, "--keys", role, *words, code=code)
+        def remote(role, *words, code=0, command="ctl"):
+            return self.call(command, "--connect", address, "--keys", role, *words, code=code)
         self.assertIn("contains a password", self.refusal(
             "deploy", self.job(options=", user = 'reader', password = 'hunter2'")))
         self.assertIn("copy it to that path on every machine", self.refusal(
             "deploy", self.job(options=", settings = '/missing/login.secret'")))
         self.job(options=", user = 'reader', password = '${HOME}'")
-        self.assertIn("read-only", remote("viewer", "job", "deploy", "job.sql", code=None).stderr)
-        remote("operator", "job", "deploy", "job.sql")
+        self.assertIn("read-only", remote("viewer", "job.sql", command="deploy", code=None).stderr)
+        remote("operator", "job.sql", command="deploy")
         self.assertIn("read-only", remote("viewer", "job", "pause", code=None).stderr)
         versions = json.loads(remote("operator", "--json", "job", "versions").stdout)["versions"]
         self.assertEqual(versions[0]["sql"], (self.folder / "job.sql").read_text())

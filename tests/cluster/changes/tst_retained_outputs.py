@@ -43,7 +43,7 @@ class RetainedOutputs(ProgramTest):
             CREATE TABLE t (n BIGINT, padding TEXT) WITH (path = '{self.folder}/in.csv');
             CREATE TABLE f (n BIGINT) WITH (path = '{self.folder}/out.csv');
             INSERT INTO f SELECT n * {factor} FROM t;""")
-        return *self.connect, "job", "deploy", "job.sql"
+        return "deploy", "--data", self.machine.data, "job.sql"
 
     def add_rows(self, count, width):
         self.append("in.csv", *(f"1,{os.urandom(width // 2).hex()}" for _ in range(count)))
