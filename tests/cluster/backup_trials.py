@@ -18,7 +18,7 @@ class BackupPause(move_trials.MovePause):
 
     def back_up(self):
         shutil.rmtree(self.folder / "backup", ignore_errors=True)
-        done = self.machines[0].call("cluster", "backup", "--to", self.folder / "backup")
+        done = self.machines[0].call("backup", "--to", self.folder / "backup")
         tell("  " + done.stderr.splitlines()[0])
 
     def test_immediate(self):

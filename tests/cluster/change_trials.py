@@ -148,7 +148,7 @@ class ChangeFaults(MovingTest):
     def back_up(self, partitions):
         folder = self.folder / f"backup{len(self.backups)}"
         self.backups.append((folder, self.key, len(partitions)))
-        return Change(("cluster", "backup", "--data", self.here.data, "--to", folder), None, False)
+        return Change(("backup", "--data", self.here.data, "--to", folder), None, False)
 
     def change_sinks(self, _):
         """Replaces the second table by a new one."""

@@ -108,7 +108,7 @@ class Backups(BackupTest):
         frozen = worker_pids(machine)[1]
         os.kill(frozen, signal.SIGSTOP)
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            backup = pool.submit(machine.call, "cluster", "backup", "--to", self.backup)
+            backup = pool.submit(machine.call, "backup", "--to", self.backup)
             self.wait_for(lambda: "of the whole job" in machine.said())
             self.orders.send(100)
             os.kill(frozen, signal.SIGKILL)
@@ -118,7 +118,7 @@ class Backups(BackupTest):
             self.assertIn("the sources paused for", backup.result().stderr)
         self.orders.send(100 - len(self.orders.lines) % 100)
         self.assert_views()
-        self.assertIn("is not empty", machine.call("cluster", "backup", "--to", self.backup,
+        self.assertIn("is not empty", machine.call("backup", "--to", self.backup,
                                                    check=False).stderr)
         self.assertIn("another query", self.init_messages(
             "--from", self.backup, query=self.table + SPENT))
@@ -142,7 +142,7 @@ class Backups(BackupTest):
         self.assert_soon(self.in_sink, self.spent())
         self.assert_views()
 
-        machine.call("cluster", "backup", "--stop", "--to", self.backup)
+        machine.call("backup", "--stop", "--to", self.backup)
         self.orders.send(100)
         self.until(lambda status: "has stopped the source" in status["partitions"][0]["problem"])
         self.lose_cluster()
@@ -159,12 +159,12 @@ class Backups(BackupTest):
         machine = self.start_one(2, **job)
         self.orders.send(100)
         self.assert_soon(self.in_sink, self.spent())
-        machine.call("cluster", "backup", "--stop", "--with-history", "--to", self.backup)
+        machine.call("backup", "--stop", "--with-history", "--to", self.backup)
         before = self.in_sink()
         self.orders.send(100)
         for pid in worker_pids(machine).values():
             os.kill(pid, signal.SIGKILL)
-        machine.call("cluster", "backup", "--to", self.folder / "second")
+        machine.call("backup", "--to", self.folder / "second")
         self.assertEqual(self.in_sink(), before)
         machine.call("cluster", "resume")
         self.assert_soon(self.in_sink, self.spent())
@@ -224,7 +224,7 @@ class Backups(BackupTest):
             ".state" in subject for name in self.orders.client.api("STREAM.NAMES")["streams"]
             for subject in self.orders.client.api(f"STREAM.INFO.{name}", subjects_filter=">")[
                 "state"].get("subjects", ())))
-        machine.call("cluster", "backup", "--to", self.backup)
+        machine.call("backup", "--to", self.backup)
         self.lose_cluster()
         self.start_one(1, "--from", self.backup, *replica, **job)
         self.assert_soon(self.shown, [(k, 2, 1200) for k in keys])
@@ -262,7 +262,7 @@ class FlagJobOnKafka(BackupTest):
             backup = self.folder / f"backup{n}"
             machine = self.start_one(partitions, "--from", backup, *store, **job)
             self.orders.send(100)
-            machine.call("cluster", "backup", "--to", self.folder / f"backup{n + 1}")
+            machine.call("backup", "--to", self.folder / f"backup{n + 1}")
             self.assert_soon(self.shown, self.spent())
             self.lose_cluster()
 

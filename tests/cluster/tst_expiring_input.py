@@ -130,7 +130,7 @@ class ExpiringInputTest(PartitionedTest):
         self.feed_and_purge(orders)
         self.machine.call("cluster", "settings", "--partitions", 2)
         self.feed_and_purge(orders)
-        self.machine.call("cluster", "backup", "--to", self.folder / "backup")
+        self.machine.call("backup", "--to", self.folder / "backup")
         self.feed(orders)
 
         self.lose_cluster()

@@ -59,7 +59,7 @@ class LostCluster(PartitionedTest):
         self.send("a", 1)
         self.send("a", 1)
         self.assert_tables(a=4)
-        machine.call("cluster", "backup", "--to", self.folder / "backup")
+        machine.call("backup", "--to", self.folder / "backup")
         for table in "totals", "minutes":
             self.sql(f"""CREATE TRIGGER keep_{table} BEFORE DELETE ON {table}
                 BEGIN SELECT raise(ABORT, 'deleted'); END""")
@@ -89,7 +89,7 @@ class LostCluster(PartitionedTest):
         machine = self.found_cluster("--partitions", 1).start()
         self.send("a", 1)
         self.assert_tables(x=2)
-        machine.call("cluster", "backup", "--to", self.folder / "backup")
+        machine.call("backup", "--to", self.folder / "backup")
         self.send("a", 1)
         self.assert_tables(x=4)
         self.lose_cluster()

@@ -77,7 +77,7 @@ class WholeStory(GenerationTest):
         self.start_input()
         self.change("--config", self.job(BY_SHOP, **self.AUTOSCALING), "--reprocess")
         self.shops_progress()
-        machine.call("cluster", "backup", "--stop", "--to", self.folder / "backup")
+        machine.call("backup", "--stop", "--to", self.folder / "backup")
         # The kill must not take the last outputs with it, or the restore would need `resink`.
         self.wait_for(lambda: rows_of(machine.call("results", check=False).stdout)[1:]
                       == [list(map(str, row)) for row in self.shops_in_sink()])

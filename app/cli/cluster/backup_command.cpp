@@ -139,19 +139,15 @@ Result<CommandReply> askLeaderThrough(const MachineFolder& folder, const Command
     return *reply;
 }
 
-void addClusterBackupCommands(CLI::App& cluster, int& exitCode)
+void addClusterResumeCommand(CLI::App& cluster, int& exitCode)
 {
     const auto flags = std::make_shared<BackupFlags>();
-    CLI::App& backup = *cluster.add_subcommand("backup", olderSpellingOf("foreshard backup"));
     CLI::App& resume =
         *cluster.add_subcommand("resume", "read the sources again after `backup --stop`");
     flags->data = kDefaultClusterFolder;
-    for (CLI::App* const command : {&backup, &resume})
-        addOption(*command, "--data DIR", flags->data,
-                  "folder of a local cluster, or data directory of a machine (default: "
-                  "foreshard-cluster)");
-    addBackupOptions(backup, *flags);
-    addWork(backup, flags, exitCode, backUpTheCluster);
+    addOption(resume, "--data DIR", flags->data,
+              "folder of a local cluster, or data directory of a machine (default: "
+              "foreshard-cluster)");
     addWork(resume, flags, exitCode, resumeTheCluster);
 }
 

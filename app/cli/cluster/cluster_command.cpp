@@ -536,7 +536,7 @@ void addClusterCommand(CLI::App& app, int& exitCode)
     CLI::App* cluster = app.add_subcommand("cluster", "set up a cluster of several computers");
     cluster->require_subcommand(1);
     addLocalClusterCommands(*cluster, flags->configFile, exitCode);
-    addClusterBackupCommands(*cluster, exitCode);
+    addClusterResumeCommand(*cluster, exitCode);
     addJobTaskCommand(*cluster, exitCode);
     const auto add = [&](const char* name, const char* help, Status (*work)(ClusterFlags&)) {
         CLI::App* command = cluster->add_subcommand(name, help);

@@ -96,8 +96,7 @@ Result<CommandReply> askLeaderThrough(const MachineFolder& folder, const Command
 // How to restore the backup's catalog; empty if it has none.
 std::string catalogAdvice(const DataDirectory& backup);
 
-// `backup` and `resume`.
-void addClusterBackupCommands(CLI::App& cluster, int& exitCode);
+void addClusterResumeCommand(CLI::App& cluster, int& exitCode);
 void addJobTaskCommand(CLI::App& cluster, int& exitCode);
 // `up` and `down`.
 void addLocalClusterCommands(CLI::App& cluster, const std::function<std::string()>& configFile,

@@ -108,7 +108,7 @@ class Edits(GenerationTest):
         self.orders.server.client().api("STREAM.PURGE.ORDERS", seq=10)
         self.assertIn("--accept-partial", self.edit(check=False).stderr)
         self.edit("--accept-partial")
-        self.machines[0].call("cluster", "backup", "--to", self.folder / "backup", "--stop")
+        self.machines[0].call("backup", "--to", self.folder / "backup", "--stop")
         self.lose_cluster()
         self.start_cluster("--from", self.folder / "backup", roles=("edge",), partitions=2,
                            **self.current())

@@ -114,7 +114,7 @@ class RestoredTables(PartitionedTest):
     def test_a_cluster_with_shuffles(self):
         self.start_cluster(roles=("edge",), partitions=2, query=self.query, shards=1)
         self.change_and_await(200)
-        self.machines[0].call("cluster", "backup", "--to", self.folder / "backup")
+        self.machines[0].call("backup", "--to", self.folder / "backup")
         self.change_and_await(200)
         self.lose_cluster()
 
