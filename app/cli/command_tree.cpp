@@ -100,11 +100,6 @@ CommandPage commandPage(const CLI::App& app)
     return page;
 }
 
-std::string olderSpellingOf(const std::string& current)
-{
-    return std::string(kOlderSpelling) + '`' + current + '`';
-}
-
 std::shared_ptr<CLI::FormatterBase> helpFormatter() { return std::make_shared<HelpFormatter>(); }
 
 }  // namespace foreshard

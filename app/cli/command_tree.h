@@ -18,9 +18,6 @@ namespace foreshard {
 // of `app` alone.
 CommandPage commandPage(const CLI::App& app);
 
-// The description by which --help-all and the manual recognise an older spelling.
-std::string olderSpellingOf(const std::string& current);
-
 // Prints --help in the same words, in lines that fit a terminal.
 std::shared_ptr<CLI::FormatterBase> helpFormatter();
 

@@ -18,9 +18,6 @@ struct OptionPage {
     std::vector<std::string> excludes = {};  // options that cannot be combined with this one
 };
 
-// Begins the description of a command that remains for scripts.
-inline constexpr std::string_view kOlderSpelling = "older spelling of ";
-
 struct CommandPage {
     std::string name;  // one word
     std::string help;

@@ -120,9 +120,8 @@ std::string briefHelpText(const CommandPage& page, const std::string& path,
         return !groups.empty() && !common.contains(name);
     };
     CommandPage brief = page;
-    const std::size_t commands = std::erase_if(brief.commands, [&](const CommandPage& one) {
-        return isRare(one.name) || one.help.starts_with(kOlderSpelling);
-    });
+    const std::size_t commands =
+        std::erase_if(brief.commands, [&](const CommandPage& one) { return isRare(one.name); });
     const std::size_t options = std::erase_if(
         brief.options, [&](const OptionPage& one) { return isRare(one.names.back()); });
     std::string text = helpText(brief, path, groups);

@@ -18,7 +18,7 @@ struct HelpGroup {
 // groups, under "Options" or "Subcommands". Empty groups are omitted.
 std::string helpText(const CommandPage& page, const std::string& path,
                      const std::vector<HelpGroup>& groups);
-// Only what the groups name, and where to find the rest. Without groups: all but older spellings.
+// Only what the groups name, and where to find the rest. Without groups: everything.
 std::string briefHelpText(const CommandPage& page, const std::string& path,
                           const std::vector<HelpGroup>& groups);
 

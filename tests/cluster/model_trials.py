@@ -87,8 +87,8 @@ class ModelRecording(ModelTrial):
         self.spawn(PROGRAM, "run", "--config", self.prepare("process"), "--data", "p",
                    "--shards", "4", "--listen", self.endpoint)
         settings = self.prepare("cluster")
-        self.addCleanup(self.call, "cluster", "down", "--data", "c")
-        self.call("cluster", "up", "--config", settings, "--data", "c", "--machines", 2)
+        self.addCleanup(self.call, "stop", "--data", "c")
+        self.call("start", "--config", settings, "--data", "c", "--machines", 2)
         ratios = {self.endpoint: [], f"ipc://{self.folder}/c/m0/ctl.sock": []}
         time.sleep(20)
         for _ in range(asked("SECONDS", 300) // 10):

@@ -169,8 +169,8 @@ class Recovery(ProgramTest):
         self.append("job.toml", "[run]", 'sql = "job.sql"', *(
             f'{name} = "{value}"' for name in ("policy", "predictor")
             if (value := asked(name.upper(), ""))))
-        self.addCleanup(self.call, "cluster", "down", "--data", "c")
-        self.call("cluster", "up", "--config", "job.toml", "--data", "c")
+        self.addCleanup(self.call, "stop", "--data", "c")
+        self.call("start", "--config", "job.toml", "--data", "c")
 
     def start_input(self):
         self.orders.publisher.start()
@@ -189,7 +189,7 @@ class Recovery(ProgramTest):
         self.measure(asked("CYCLES", 2))
         for run in range(asked("RUNS", 4)):
             self.kill(leader=run % 2 == 0)
-            self.call("cluster", "up", "--data", "c")
+            self.call("start", "--data", "c")
             time.sleep(20)
 
         self.assert_exact_probes()

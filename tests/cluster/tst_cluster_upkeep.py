@@ -19,10 +19,10 @@ class Upkeep(ProgramTest):
         self.orders.send(300)
         self.append("job.sql", f"CREATE TABLE t {COLUMNS} WITH (uri = '{self.orders.uri}');",
                     "CREATE MATERIALIZED VIEW a AS SELECT count(*) FROM t;")
-        self.addCleanup(self.call, "cluster", "down", "--data", "c")
+        self.addCleanup(self.call, "stop", "--data", "c")
 
     def up(self, *flags):
-        self.call("cluster", "up", "--data", "c", "--sql", "job.sql", "--machines", 1,
+        self.call("start", "--data", "c", "--sql", "job.sql", "--machines", 1,
                   "--partitions", 1, *flags)
         self.await_view("a", [["300"]])
 
@@ -88,10 +88,10 @@ class Upkeep(ProgramTest):
         lock, = self.data.glob("tasks/*/lock")
         os.kill(int(lock.read_text()), signal.SIGSTOP)
 
-        self.call("cluster", "down", "--data", "c", "--timeout", 5)
+        self.call("stop", "--data", "c", "--timeout", 5)
 
         self.assertEqual(subprocess.call(["flock", "-n", lock, "true"]), 0)
-        self.call("cluster", "up", "--data", "c")
+        self.call("start", "--data", "c")
         self.assertEqual(client.wait(120), 1)
         self.call(*back_up)
         self.assertEqual([(one / "BACKUP").exists() for one in self.data.glob("backups/*v1")],

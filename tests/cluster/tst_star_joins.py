@@ -192,8 +192,8 @@ class OnCluster(StarTest):
         self.fill()
         self.append("job.sql", self.job())
         self.append("job.toml", "[run]", 'sql = "job.sql"', 'predictor = "off"', "shards = 1")
-        self.addCleanup(self.call, "cluster", "down", "--data", "c")
-        self.call("cluster", "up", "--config", "job.toml", "--data", "c", "--machines", 1,
+        self.addCleanup(self.call, "stop", "--data", "c")
+        self.call("start", "--config", "job.toml", "--data", "c", "--machines", 1,
                   "--partitions", 3)
         ctl = "ctl", "--connect", "ipc://c/m0/ctl.sock"
         for partitions in 2, 3:

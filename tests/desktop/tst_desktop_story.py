@@ -36,7 +36,7 @@ class DesktopStory(ProgramTest):
         client.publish("payments", *(json.dumps({"order_id": i, "ts": time_of(i)})
                                      for i in SECONDS if i % 7 > 0))
         self.user = start_desktop(self.addCleanup, self.folder)
-        self.addCleanup(self.call, "cluster", "down", "--data", "foreshard/clusters/shop",
+        self.addCleanup(self.call, "stop", "--data", "foreshard/clusters/shop",
                         code=None)
 
     def open_console(self):

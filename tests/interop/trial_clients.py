@@ -121,8 +121,8 @@ class Clients(ProgramTest):
 
 class Keys(ProgramTest):
     def test_sqlalchemy_and_jdbc_find_the_keys_of_created_tables(self):
-        self.addCleanup(self.call, "cluster", "down")
-        self.call("cluster", "up", "--machines", 1)
+        self.addCleanup(self.call, "stop")
+        self.call("start", "--machines", 1)
         _, port, _, user, password = self.read("foreshard-cluster/pgpass").strip().split(":")
         url = f"postgresql://{user}:{password}@127.0.0.1:{port}/postgres"
         oracle = Postgres(type(self), "timezone=UTC")

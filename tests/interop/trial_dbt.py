@@ -34,8 +34,8 @@ class Dbt(ProgramTest):
 
     def setUp(self):
         super().setUp()
-        self.addCleanup(self.call, "cluster", "down")
-        self.call("cluster", "up")
+        self.addCleanup(self.call, "stop")
+        self.call("start")
         _, port, _, user, password = self.read("foreshard-cluster/pgpass").strip().split(":")
         # With several threads, dbt's DROP ... CASCADE can deadlock in PostgreSQL.
         self.logins = {"foreshard": (port, user, password, 4),

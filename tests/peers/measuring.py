@@ -80,9 +80,9 @@ class LocalCluster:
         self.program, self.folder = program, work_folder(cleanups)
         (self.folder / "job.sql").write_text(sql)
         (self.folder / "job.toml").write_text('[run]\nsql = "job.sql"\n')
-        cleanups.callback(subprocess.run, [program, "cluster", "down", "--data", "c"],
+        cleanups.callback(subprocess.run, [program, "stop", "--data", "c"],
                           cwd=self.folder, capture_output=True)
-        self.call("cluster", "up", "--config", "job.toml", "--data", "c")
+        self.call("start", "--config", "job.toml", "--data", "c")
 
     def call(self, *words):
         return output_of(self.program, *words, cwd=self.folder)

@@ -118,7 +118,7 @@ class Foreshard(LocalCluster):
         return "the leader" if leads[name] else "a follower", self.pids(name)
 
     def replace_victim(self):
-        self.call("cluster", "up", "--data", "c")
+        self.call("start", "--data", "c")
 
 
 def flink_statements(brokers):

@@ -40,7 +40,7 @@ class OperatorClient:
 
 
 class CatalogTest(OperatorClient, ProgramTest):
-    """Uses `foreshard cluster up`."""
+    """Uses `foreshard start`."""
     maxDiff = None
     MACHINES = 1
 
@@ -48,11 +48,11 @@ class CatalogTest(OperatorClient, ProgramTest):
         super().setUp()
         self.cluster, self.http_port = self.folder / "foreshard-cluster", reserve_port()
         self.endpoint = f"ipc://{self.cluster}/m0/ctl.sock"
-        self.addCleanup(self.call, "cluster", "down")
+        self.addCleanup(self.call, "stop")
         self.start_cluster()
 
     def start_cluster(self, *flags):
-        self.printed = self.call("cluster", "up", "--machines", self.MACHINES, "--http-listen",
+        self.printed = self.call("start", "--machines", self.MACHINES, "--http-listen",
                                  f"127.0.0.1:{self.http_port}", *flags).stdout
         _, self.port, _, _, self.password = self.read("foreshard-cluster/pgpass").strip().split(":")
         self.db = self.connect()
@@ -71,7 +71,7 @@ class CatalogTest(OperatorClient, ProgramTest):
         return done.stdout
 
     def restart_cluster(self):
-        self.call("cluster", "down")
+        self.call("stop")
         self.start_cluster()
 
     def connect(self, user="operator", password=None, **options):
@@ -82,7 +82,7 @@ class CatalogTest(OperatorClient, ProgramTest):
         return connection
 
     def psql(self, script):
-        """Runs the command that `cluster up` has printed."""
+        """Runs the command that `start` has printed."""
         command = re.search(r"SQL: +(.*)", self.printed)[1].replace(" psql ", f" {BIN}/psql ")
         done = subprocess.run(command + " -XAtq -v ON_ERROR_STOP=1", shell=True, input=script,
                               capture_output=True, text=True, timeout=120, cwd=self.folder)

@@ -61,8 +61,8 @@ class Cluster(PartitionedTest):
     def test_cluster_up_passes_the_address_to_its_first_machine(self):
         port = reserve_port()
         self.append("job.sql", self.query)
-        self.addCleanup(self.call, "cluster", "down", "--data", "up")
-        self.call("cluster", "up", "--data", "up", "--sql", "job.sql", "--machines", 1,
+        self.addCleanup(self.call, "stop", "--data", "up")
+        self.call("start", "--data", "up", "--sql", "job.sql", "--machines", 1,
                   "--pg-listen", f"127.0.0.1:{port}")
         client = connect(self, port)
         total = sum(json.loads(line)["total"] for line in self.orders.lines)

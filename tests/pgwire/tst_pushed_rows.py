@@ -259,7 +259,7 @@ class PushedRows(CatalogTest):
         subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj",
                         "/CN=a", "-addext", "subjectAltName=IP:127.0.0.1", "-out", certificate,
                         "-keyout", key], check=True, capture_output=True)
-        self.call("cluster", "down")
+        self.call("stop")
         for command in [
                 [NATS_SERVER, "--config", self.cluster / "nats.conf", "--jetstream", "--store_dir",
                  self.cluster / "nats"],

@@ -146,8 +146,8 @@ class OnCluster(SharedTest):
         views = VIEWS | {f"v{n}": LANDS.format(f"{JOINED} WHERE total > {n}") for n in range(80)}
         self.append("job.sql", job_of(views)[1])
         self.append("job.toml", "[run]", 'sql = "job.sql"', 'predictor = "off"')
-        self.addCleanup(self.call, "cluster", "down", "--data", "c")
-        self.call("cluster", "up", "--config", "job.toml", "--data", "c", "--machines", 1,
+        self.addCleanup(self.call, "stop", "--data", "c")
+        self.call("start", "--config", "job.toml", "--data", "c", "--machines", 1,
                   "--partitions", 2)
         self.change(100)
         for name in *VIEWS, "v0", "v79":

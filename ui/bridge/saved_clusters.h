@@ -17,7 +17,7 @@ enum class ClusterKind : std::uint8_t {
     kOpen = 2,     // a data directory, read only
     kStream = 3,   // a file that an earlier console read; opening it creates a job
     kJob = 4,      // a job file
-    kLocalCluster = 5  // the folder of `foreshard cluster up`
+    kLocalCluster = 5  // the folder of `foreshard start`
 };
 enum class ClusterMode : std::uint8_t {
     kFree = 0,     // a dropped card moves at once

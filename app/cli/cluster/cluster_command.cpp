@@ -535,7 +535,6 @@ void addClusterCommand(CLI::App& app, int& exitCode)
     flags->configFile = [&app] { return configPathOf(app); };
     CLI::App* cluster = app.add_subcommand("cluster", "set up a cluster of several computers");
     cluster->require_subcommand(1);
-    addLocalClusterCommands(*cluster, flags->configFile, exitCode);
     addClusterResumeCommand(*cluster, exitCode);
     addJobTaskCommand(*cluster, exitCode);
     const auto add = [&](const char* name, const char* help, Status (*work)(ClusterFlags&)) {

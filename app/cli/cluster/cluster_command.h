@@ -98,8 +98,5 @@ std::string catalogAdvice(const DataDirectory& backup);
 
 void addClusterResumeCommand(CLI::App& cluster, int& exitCode);
 void addJobTaskCommand(CLI::App& cluster, int& exitCode);
-// `up` and `down`.
-void addLocalClusterCommands(CLI::App& cluster, const std::function<std::string()>& configFile,
-                             int& exitCode);
 
 }  // namespace foreshard

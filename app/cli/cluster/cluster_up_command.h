@@ -14,7 +14,6 @@ struct UpFlags {
     std::string httpListen;
     std::uint32_t timeout = 60;
     bool keepsFailing = false;
-    bool isOlderSpelling = false;  // `cluster up`, which opens no port for a job by default
     // May refuse a new cluster once it is planned, before anything is created.
     std::function<Status(const InitFlags&, const EngineHostOptions&)> examine;
 };

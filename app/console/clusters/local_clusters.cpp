@@ -64,7 +64,8 @@ public:
 
     Outcome onCluster(std::vector<std::string> words) const
     {
-        FS_TRY_STATUS(run(std::move(words), folder_.path));
+        words.insert(words.end(), {"--data", folder_.path});
+        FS_TRY_STATUS(runProgram(std::move(words)));
         return std::string();
     }
 
@@ -72,7 +73,7 @@ public:
     {
         Outcome outcome =
             wanted.address.empty()
-                ? onCluster({"up", "--no-job", "--machines", std::to_string(wanted.machines)})
+                ? onCluster({"start", "--no-job", "--machines", std::to_string(wanted.machines)})
                 : createFirstMachine(wanted);
         // The cluster is usable either way, and the board shows the mode.
         if (outcome.ok())
@@ -84,10 +85,10 @@ public:
         return outcome;
     }
 
-    // `down` refuses a folder that is not a cluster's.
     Outcome remove() const
     {
-        FS_TRY_STATUS(onCluster({"down"}));
+        FS_TRY(const bool isInUse, folder_.isInUse());  // refuses a folder that is not a cluster's
+        if (isInUse) FS_TRY_STATUS(onCluster({"stop"}));
         FS_TRY_STATUS(deleteOwnFiles(folder_));
         return std::string();
     }
@@ -121,7 +122,7 @@ private:
                      line.isEmpty() ? "foreshard " + child->exitText() : line.toStdString()};
     }
 
-    // The folder is that of a local cluster with one machine, so `up` and `down` manage it.
+    // The folder is that of a local cluster with one machine, so `start` and `stop` manage it.
     Outcome createFirstMachine(const ui::NewCluster& wanted) const
     {
         FS_TRY_STATUS(folder_.lock({1s, [](const std::string&) {}, [] { return false; }}));
@@ -135,7 +136,7 @@ private:
                                        "--partitions=" + std::to_string(wanted.machines)};
         if (!wanted.checkpoints.empty()) words.push_back("--checkpoints=" + wanted.checkpoints);
         FS_TRY(std::string token, run(std::move(words), data));
-        if (Outcome started = onCluster({"up"}); !started.ok()) {
+        if (Outcome started = onCluster({"start"}); !started.ok()) {
             // Its address cannot be changed, and it has neither a job nor other machines yet.
             if (!quitting_.stop_requested()) static_cast<void>(remove());
             return started;
@@ -232,14 +233,14 @@ Result<ui::SavedCluster> LocalClusters::create(const ui::NewCluster& wanted)
 void LocalClusters::start(const LocalFolder& folder)
 {
     begin(folder, ui::ClusterTask::kStarting, [](const Runner& runner) {
-        return runner.onCluster({"up", "--keep-failing"});
+        return runner.onCluster({"start", "--keep-failing"});
     });
 }
 
 void LocalClusters::stop(const LocalFolder& folder)
 {
     begin(folder, ui::ClusterTask::kStopping,
-          [](const Runner& runner) { return runner.onCluster({"down"}); });
+          [](const Runner& runner) { return runner.onCluster({"stop"}); });
 }
 
 void LocalClusters::remove(const LocalFolder& folder)

@@ -9,8 +9,8 @@ namespace {
 
 // The shell's standard input closes when the console ends, however it does.
 constexpr char kSampleClusterScript[] =
-    R"("$0" cluster up --sql "$1/job.sql" --data "$1/cluster" || exit; read -r _; )"
-    R"("$0" cluster down --timeout 5 --data "$1/cluster")";
+    R"("$0" start --sql "$1/job.sql" --data "$1/cluster" || exit; read -r _; )"
+    R"("$0" stop --timeout 5 --data "$1/cluster")";
 
 Error sampleDiskFull()
 {
@@ -77,7 +77,7 @@ Status SamplePlayer::play()
 {
     if (cluster_ && cluster_->wait(Nanos{0}))
         return Error{Errc::kUnavailable,
-                     "start the sample's cluster: `cluster up` " + cluster_->exitText()};
+                     "start the sample's cluster: `start` " + cluster_->exitText()};
     const Instant now = strand_.now();
     // A computer that was suspended does not catch up.
     const Nanos elapsed = std::min<Nanos>(now - std::exchange(playedAt_, now), 1s);

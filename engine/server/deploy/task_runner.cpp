@@ -87,7 +87,7 @@ private:
             commandLineProgram(),     "cluster", "task", "--data", folder_.path, "--id",
             std::to_string(task.task)};
         FS_TRY(auto child, ChildProcess::startSession(command, lock, task.log()));
-        FS_TRY_STATUS(noteInLock(task.lock(), std::to_string(child->id())));  // for `cluster down`
+        FS_TRY_STATUS(noteInLock(task.lock(), std::to_string(child->id())));  // for `stop`
         children_.emplace_back(std::move(child))->release();
         return {};
     }

@@ -1,5 +1,5 @@
 #pragma once
-// Starts the services of one `cluster up` and watches them while the command waits. Knows nothing
+// Starts the services of one `start` and watches them while the command waits. Knows nothing
 // of clusters.
 #include "engine/server/local_cluster/local_service.h"
 #include "engine/server/provision/child_process.h"

@@ -38,7 +38,7 @@ struct LocalFolder {
 
     // False if the folder is missing or empty. kInvalid: it has another purpose.
     Result<bool> isInUse() const;
-    // Creates the folder, and waits for any other `up` or `down` on it.
+    // Creates the folder, and waits for any other `start` or `stop` on it.
     Result<std::shared_ptr<void>> lock(const LocalControls& controls) const;
     // Nothing until the first machine has been created.
     Result<std::optional<StoredLocalCluster>> read() const;

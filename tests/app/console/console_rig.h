@@ -37,7 +37,7 @@ struct ConsoleRig {
         console.reset();
         const QDir clusters(home.filePath(QStringLiteral("clusters")));
         for (const QFileInfo& one : clusters.entryInfoList(QDir::Dirs | QDir::NoDotAndDotDot))
-            run(QStringLiteral("cluster down --timeout 5 --data ") + one.filePath());
+            run(QStringLiteral("stop --timeout 5 --data ") + one.filePath());
     }
 
     void reopen(const std::optional<ui::SavedCluster>& named = {}, bool readOnly = false)

@@ -14,7 +14,7 @@ using test::eventually;
 
 namespace {
 
-// Uses the command that `cluster up` has printed.
+// Uses the command that `start` has printed.
 bool runInPsql(const QString& printed, const QString& statements)
 {
     const QString command = printed.section(QStringLiteral("SQL:"), 1).section(u'\n', 0, 0);
@@ -56,7 +56,7 @@ private Q_SLOTS:
         ConsoleRig rig;
         const ui::SavedCluster cluster = rig.localCluster();
         const QString printed =
-            rig.run(QStringLiteral("cluster up --machines 2 --data ") + cluster.where);
+            rig.run(QStringLiteral("start --machines 2 --data ") + cluster.where);
         QVERIFY(runInPsql(
             printed,
             QStringLiteral("CREATE TABLE orders (total int); INSERT INTO orders VALUES (1), (2);"
@@ -101,7 +101,7 @@ private Q_SLOTS:
     {
         ConsoleRig rig;
         const ui::SavedCluster cluster = rig.localCluster();
-        rig.run(QStringLiteral("cluster up --machines 2 --data ") + cluster.where);
+        rig.run(QStringLiteral("start --machines 2 --data ") + cluster.where);
         rig.reopen(cluster);
         QVERIFY(rig.press("Write a job"));
         QVERIFY(rig.says("Run on"));

@@ -100,8 +100,8 @@ class ClusterSettings(Table, ProgramTest):
 
     def begin(self):
         self.append("settings.toml", "[run]", 'predictor = "off"')
-        self.addCleanup(self.call, "cluster", "down", "--data", "c")
-        self.call("cluster", "up", "--data", "c", "--machines", 1, "--partitions", 2, *self.JOB)
+        self.addCleanup(self.call, "stop", "--data", "c")
+        self.call("start", "--data", "c", "--machines", 1, "--partitions", 2, *self.JOB)
 
     def change(self, *flags, code=0):
         return self.call("cluster", "settings", "--data", "c/m0", *self.JOB, *flags, code=code)

@@ -28,11 +28,11 @@ class Deploy(ProgramTest):
         self.cluster = self.folder / "c"
         self.machine = "m0"
         self.output = "INSERT INTO shops"
-        self.addCleanup(self.call, "cluster", "down", "--data", self.cluster)
+        self.addCleanup(self.call, "stop", "--data", self.cluster)
 
     def up(self, *settings, machines=1, partitions=1):
         self.append("settings.toml", "[run]", 'predictor = "off"', *settings)
-        self.call("cluster", "up", "--no-job", "--data", self.cluster, "--config", "settings.toml",
+        self.call("start", "--no-job", "--data", self.cluster, "--config", "settings.toml",
                   "--machines", machines, "--partitions", partitions)
 
     def ctl(self, *words, code=0):
@@ -318,10 +318,10 @@ class Deploy(ProgramTest):
         self.up()
         self.deploy(self.file_job("shops"))
         self.wait_for(lambda: self.sink() == {"a": 15})
-        self.call("cluster", "down", "--data", self.cluster)
+        self.call("stop", "--data", self.cluster)
         (self.folder / "in.csv").write_text("shop,n\na,4\n")
 
-        started = self.call("cluster", "up", "--keep-failing", "--data", self.cluster)
+        started = self.call("start", "--keep-failing", "--data", self.cluster)
 
         self.assertIn("in.csv has changed", started.stderr)
         self.await_partitions(lambda row: row["state"] == "failing" and row["restarts"] > 1)

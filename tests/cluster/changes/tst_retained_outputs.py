@@ -29,8 +29,8 @@ class RetainedOutputs(ProgramTest):
         self.append("in.csv", "n,padding")
         self.append("settings.toml", "[run]", 'predictor = "off"', "retain-bytes = 1",
                     f"rate = {RATE}", 'policy = "fixed:100"')
-        self.addCleanup(self.call, "cluster", "down", "--data", "c")
-        self.call("cluster", "up", "--no-job", "--data", "c", "--config", "settings.toml",
+        self.addCleanup(self.call, "stop", "--data", "c")
+        self.call("start", "--no-job", "--data", "c", "--config", "settings.toml",
                   "--machines", 1, "--partitions", 1, "--replica", f"jetstream:{broker.address}")
 
     def status(self, *job):

@@ -1,4 +1,4 @@
-"""The random migrations of a PostgreSQL source, on the cluster of `cluster up`."""
+"""The random migrations of a PostgreSQL source, on the cluster of `start`."""
 import json
 import re
 import unittest
@@ -13,15 +13,15 @@ class OnACluster(RandomMigrations, PostgresSourceTest, seeds="1..1"):
 
     def setUp(self):
         super().setUp()
-        self.addCleanup(self.call, "cluster", "down", "--data", "up", code=None)
+        self.addCleanup(self.call, "stop", "--data", "up", code=None)
 
     def start_job(self):
         (self.folder / "job.sql").write_text(self.sql_text)
         job = () if (self.folder / "up").exists() else ("--sql", "job.sql")
-        self.call("cluster", "up", "--data", "up", "--keep-failing", *job)
+        self.call("start", "--data", "up", "--keep-failing", *job)
 
     def stop_job(self, draw=None):
-        self.call("cluster", "down", "--data", "up")
+        self.call("stop", "--data", "up")
 
     def failure(self):
         status = self.call("cluster", "status", "--data", self.DATA, "--json", code=None).stdout

@@ -44,8 +44,8 @@ class PartitionPostgres(PartitionedTest):
         self.db.sql("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2)")
         query = "SELECT sum(id) AS n FROM t"
         self.append("job.sql", self.db.tables("t") + query)
-        self.addCleanup(self.call, "cluster", "down", "--data", "up")
-        self.call("cluster", "up", "--data", "up", "--sql", "job.sql", "--machines", 1)
+        self.addCleanup(self.call, "stop", "--data", "up")
+        self.call("start", "--data", "up", "--sql", "job.sql", "--machines", 1)
         self.wait_for_view(query, "up/m0")
         slot = self.db.slot("slot_name")
         self.db.sql("CREATE TABLE r (id int PRIMARY KEY, at timestamptz)")

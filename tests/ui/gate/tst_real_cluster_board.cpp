@@ -114,7 +114,7 @@ private Q_SLOTS:
                "CREATE TABLE t (k TEXT) WITH (path = 'in.csv');"
                "CREATE MATERIALIZED VIEW v AS SELECT k, count(*) AS n FROM t GROUP BY k");
         QVERIFY(
-            !run(u"cluster up --data c --sql job.sql --config run.toml --timeout 120"_s).isEmpty());
+            !run(u"start --data c --sql job.sql --config run.toml --timeout 120"_s).isEmpty());
         connect(&feed_, &QTimer::timeout, this, [this] {
             ++rows_;
             append(u"in.csv"_s, "hot\nhot\nhot\nhot\nk" + QByteArray::number(rows_ % 50) + '\n');
@@ -133,7 +133,7 @@ private Q_SLOTS:
     {
         bridge_.reset();
         link_.reset();
-        QVERIFY(!run(u"cluster down --data c"_s).isEmpty());
+        QVERIFY(!run(u"stop --data c"_s).isEmpty());
     }
 
     void inspector_namesTheHotKeyOfAStage()

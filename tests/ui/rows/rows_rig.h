@@ -54,7 +54,7 @@ struct RowsRig {
     ~RowsRig()
     {
         kill();
-        if (hasCluster) run("cluster down --data d");
+        if (hasCluster) run("stop --data d");
     }
 
     std::string at(const std::string& name) const
