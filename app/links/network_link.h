@@ -38,7 +38,7 @@ public:
     ui::LinkState state() const override;
     std::string description() const override { return description_; }
     bool readOnly() const override { return readOnly_; }
-    // The history of an engine of an earlier release is read from its directory, if that is here.
+    // If the engine records no history, an existing file is read from its directory, if here.
     bool requestHistory(const HistoryCommand& request) override;
     std::optional<Result<HistoryPeriod>> takeHistory() override { return history_.take(); }
     std::string directoryHere() const override;

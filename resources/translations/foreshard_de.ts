@@ -986,7 +986,6 @@
     <message><source>A recording contains no records.</source><translation>Eine Aufzeichnung enthält keine Records.</translation></message>
     <message><source>Records are shown only for the present. Go live to see them.</source><translation>Records werden nur in der Live-Ansicht gezeigt.</translation></message>
     <message><source>No records yet.</source><translation>Noch keine Records.</translation></message>
-    <message><source>This engine does not provide recent records. Upgrade the engine to see them.</source><translation>Diese Engine liefert keine aktuellen Records. Dafür ist eine neuere Version nötig.</translation></message>
     <message><source>No new records since the job was last started or resumed.</source><translation>Keine neuen Records seit dem letzten Start des Jobs.</translation></message>
     <message><source>Output is shown while connected to a running job. All results are on the Results page.</source><translation>Ausgaben erscheinen bei Verbindung zu einem laufenden Job. Alle Ergebnisse stehen auf der Seite Ergebnisse.</translation></message>
     <message><source>This job has no sink. Its results are on the Results page.</source><translation>Dieser Job hat keine Senke. Seine Ergebnisse stehen auf der Seite Ergebnisse.</translation></message>
@@ -2265,7 +2264,6 @@
     <message><source>Kill a worker</source><translation>Worker hart beenden</translation></message>
     <message><source>Kill a machine</source><translation>Maschine hart beenden</translation></message>
     <message><source>If %1 failed now, the partition would pause for about %2.</source><translation>Fiele %1 jetzt aus, würde die Partition etwa %2 pausieren.</translation></message>
-    <message><source>Finish the rolling upgrade first.</source><translation>Zuerst das rollierende Upgrade abschließen.</translation></message>
     <message><source>Estimated pause: %1.</source><translation>Geschätzte Pause: %1.</translation></message>
     <message><source>Drag a shard or a partition to a machine.   P: select partition   M: move   D: draft   S: split   I: interval</source><translation>Shard oder Partition auf eine Maschine ziehen.   P: Partition   M: verschieben   D: Entwurf   S: teilen   I: Intervall</translation></message>
     <message><source>Cancel the move</source><translation>Umzug abbrechen</translation></message>

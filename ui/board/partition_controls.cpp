@@ -55,7 +55,6 @@ void popUpPartitionMenu(EngineBridge& bridge, PlanDraft& draft, std::uint32_t pa
 
 void draftBalance(EngineBridge& bridge, PlanDraft& draft)
 {
-    // During a rolling upgrade, a dry run does not list its moves.
     if (lacksShards(bridge.newest().get()))
         bridge.send(RebalanceCommand{}, {});
     else

@@ -13,7 +13,7 @@ inline bool isWholeCluster(const ClusterSnapshot* snapshot)
 {
     return snapshot != nullptr && !snapshot->partitions.empty();
 }
-// Until its rolling upgrade has ended, a cluster lists no shards.
+// As in the picture of all jobs, whose partitions move without a plan.
 inline bool lacksShards(const ClusterSnapshot* snapshot)
 {
     return isWholeCluster(snapshot) && !snapshot->servesResults;

@@ -199,7 +199,7 @@ bool AutoscalePanel::hasFigures() const
 {
     const SnapshotPtr& snapshot = bridge_.newest();
     return snapshot && bridge_.live() && !bridge_.rewound() && !bridge_.showsFuture()
-           && !isOnePartition(snapshot.get()) && !lacksShards(snapshot.get());
+           && !isOnePartition(snapshot.get());
 }
 
 void AutoscalePanel::refresh()

@@ -144,7 +144,6 @@ QString drillTargetName(DrillScope scope, std::uint32_t target, const ClusterSna
 QString drillObstacle(DrillKind kind, const ClusterSnapshot& snapshot)
 {
     if (kind == DrillKind::kKillLeader) return failoverObstacle(snapshot);
-    if (lacksShards(&snapshot)) return QObject::tr("Finish the rolling upgrade first.");
     const bool inProcess = kind == DrillKind::kPartitionLeader || kind == DrillKind::kSlowDisk;
     if (!inProcess || (snapshot.machines.empty() && snapshot.raft.members.size() > 1)) return {};
     return QObject::tr("This drill needs several Raft members in one process.");

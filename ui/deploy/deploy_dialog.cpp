@@ -170,9 +170,7 @@ void DeployDialog::poll()
     if (!bridge_.newest()) return;
     const JobSnapshot job = clusterJobOf(bridge_);
     if (job.phase == JobPhase::kUnmanaged)
-        return fail(
-            {Errc::kUnsupported,
-             "this is one process, or a cluster that is not upgraded: choose another cluster"});
+        return fail({Errc::kUnsupported, "this is one process: choose a cluster"});
     if (job.version != command_.fromVersion) check();
     isAsking_ = true;
     workAside(this, pollJobPlan(bridge_, command_),

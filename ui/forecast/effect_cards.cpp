@@ -50,7 +50,6 @@ ForecastCard checkpointCard(const ClusterSnapshot& now, const SnapshotHistory& h
                   estimateText(formatByteRate(gain.singleBytesPerSecond))}};
     card.footnote = QObject::tr(
         "The fixed interval is the longest that recovers as fast at the last hour's peak.");
-    if (gain.singleCheckpointsPerSecond <= 0) return card;
     card.rows.insert(card.rows.begin() + 1,
                      rate + QStringList{estimateText(tenthsText(gain.singleCheckpointsPerSecond))});
     const auto add = [&card](const QString& name, std::int64_t ownMs, std::int64_t fixedMs) {

@@ -70,9 +70,7 @@ QString LiveTail::whyUnavailable() const
         return tr("Records are shown only for the present. Go live to see them.");
     const ClusterSnapshot& now = *bridge_.newest();
     if (!bridge_.live() || now.flow.measured) return {};
-    return now.recordsApplied == 0
-               ? tr("No records yet.")
-               : tr("This engine does not provide recent records. Upgrade the engine to see them.");
+    return tr("No records yet.");
 }
 
 void LiveTail::askIfDue()

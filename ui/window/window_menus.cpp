@@ -333,7 +333,7 @@ void WindowMenus::allowCommands()
         action->setEnabled(bridge_.selectedNode().has_value() && bridge_.takesCommands());
     for (QAction* action : placing_)
         action->setVisible(!isOnePartition(bridge_.newest().get()));
-    policies_->setEnabled(bridge_.takesCommands() && !lacksShards(bridge_.newest().get()));
+    policies_->setEnabled(bridge_.takesCommands());
 }
 
 }  // namespace foreshard::ui

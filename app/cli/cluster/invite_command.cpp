@@ -22,8 +22,6 @@ Result<std::string> runInvite(const InviteFlags& flags)
 {
     FS_TRY_STATUS(flags.folder.read());
     FS_TRY(const ClusterSnapshot status, askStatus(flags.folder, 10s));
-    if (!status.servesLogs)
-        return Error{Errc::kUnsupported, "invitations need data format 4: upgrade every machine"};
     std::string text;
     if (flags.name.empty()) {
         for (const ClientInvitation& one : status.invitations)

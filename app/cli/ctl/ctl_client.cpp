@@ -44,16 +44,12 @@ Error notPartitioned()
     return {Errc::kInvalid, "--partition: this is not a partitioned cluster: remove the flag"};
 }
 
-// An older engine could not decode the command, and would never reply.
-Status checkServed(const ClusterSnapshot& snapshot, const CommandBody& body)
+Status checkLocatedPartition(const ClusterSnapshot& snapshot, const CommandBody& body)
 {
     const auto* const locate = std::get_if<LocateCommand>(&body);
     if (locate != nullptr && locate->partition != kNoPartition && snapshot.partitions.empty())
         return notPartitioned();
-    if (snapshot.servesResults || !std::holds_alternative<ResultsCommand>(body)) return {};
-    return Error{Errc::kUnsupported,
-                 "results --connect: the engine, or a machine of its cluster, is too old: upgrade "
-                 "it, or use --data"};
+    return {};
 }
 
 // One question over one connection: of a list, that of the member that is heard first. Only its
@@ -99,7 +95,7 @@ public:
         if (partition_ != kNoPartition && snapshot_->partition != partition_)
             return notPartitioned();
         if (std::holds_alternative<StatusCommand>(command.body)) return Message{*snapshot_};
-        FS_TRY_STATUS(checkServed(*snapshot_, command.body));
+        FS_TRY_STATUS(checkLocatedPartition(*snapshot_, command.body));
         // An older engine might not even know the command, and so could not refuse it.
         if (isSkewed(snapshot_->protocol) && !onlyAsks(command)) return Message{refusal(command)};
         saySkew(*snapshot_);
@@ -261,14 +257,6 @@ Result<Message> askEngine(const std::string& endpoint, const WireSecurity& secur
     }
     FS_TRY_STATUS(checkEndpointList("--connect", endpoint));
     return CtlClient(endpoint, security).ask(command);
-}
-
-Status checkHasPart(const ClusterSnapshot& snapshot, const std::string& part)
-{
-    const auto ofPartitions = {"shards", "checkpoints", "savepoints", "plans"};
-    if (snapshot.partitions.empty() || std::ranges::count(ofPartitions, part) == 0) return {};
-    if (snapshot.servesResults) return {};
-    return Error{Errc::kInvalid, part + ": each partition has its own: add --partition N"};
 }
 
 void saySkew(const ClusterSnapshot& snapshot)

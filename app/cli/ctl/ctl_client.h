@@ -14,7 +14,5 @@ Result<Message> askEngine(const std::string& endpoint, const WireSecurity& secur
                           const Command& command);
 // On standard error, if the engine speaks another protocol.
 void saySkew(const ClusterSnapshot& snapshot);
-// kInvalid: only the partitions have this part of the status, as during a rolling upgrade.
-Status checkHasPart(const ClusterSnapshot& snapshot, const std::string& part);
 
 }  // namespace foreshard

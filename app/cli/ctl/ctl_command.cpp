@@ -34,8 +34,6 @@ int show(const CtlFlags& flags, const std::string& part)
     auto* snapshot = std::get_if<ClusterSnapshot>(&*answer);
     if (snapshot == nullptr) return 1;
     saySkew(*snapshot);
-    if (const Status has = checkHasPart(*snapshot, part); !has.ok())
-        return reportError(has.error());
     if (!flags.json && onTerminal()) makePrintable(*snapshot);
     if (part.empty()) return printOut(flags.json ? statusJson(*snapshot) : statusText(*snapshot));
     return printOut(flags.json ? statusPartJson(*snapshot, part) : statusPartText(*snapshot, part));

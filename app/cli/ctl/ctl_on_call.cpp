@@ -25,7 +25,7 @@ public:
 
     Result<std::string> part(const std::string& name) const
     {
-        FS_TRY(const ClusterSnapshot status, diagnosedStatus());
+        FS_TRY(const ClusterSnapshot status, askStatus());
         return connection_.json ? statusPartJson(status, name) : statusPartText(status, name);
     }
 
@@ -52,7 +52,7 @@ public:
 
     Result<std::string> testAlert() const
     {
-        FS_TRY(const ClusterSnapshot status, diagnosedStatus());
+        FS_TRY(const ClusterSnapshot status, askStatus());
         if (!status.diagnosis.survivor.empty())
             return Error{Errc::kUnavailable, "send a test alert: " + status.diagnosis.summary};
         FS_TRY(const CommandReply reply, tell(TestAlertCommand{}));
@@ -179,14 +179,6 @@ private:
         return std::get<ClusterSnapshot>(answer);
     }
 
-    Result<ClusterSnapshot> diagnosedStatus() const
-    {
-        FS_TRY(ClusterSnapshot status, askStatus());
-        if (status.diagnosis.isKnown()) return status;
-        return Error{Errc::kUnsupported,
-                     "the engine makes no diagnosis: it is older than 0.5.0: upgrade it"};
-    }
-
     Result<ClusterSnapshot> clusterStatus(const std::string& machine) const
     {
         FS_TRY(ClusterSnapshot status, askStatus());
@@ -201,8 +193,6 @@ private:
 
     Result<std::string> logOf(const ClusterSnapshot& status, MachineLogCommand request) const
     {
-        if (!status.servesLogs)
-            return Error{Errc::kUnsupported, "logs: the engine is older than 0.5.0: upgrade it"};
         const std::string& survivor = status.diagnosis.survivor;
         const auto leader = std::ranges::find_if(status.machines, &MachineSnapshot::leads);
         if (request.machine.empty())

@@ -130,7 +130,7 @@ private Q_SLOTS:
         QCOMPARE(asked.text(), u"Move?"_s);
     }
 
-    void partition_movesWithoutAPlan_duringARollingUpgrade()
+    void partition_movesWithoutAPlan_inAPictureWithoutShards()
     {
         ClusterRig rig;
         rig.link.now.servesResults = false;

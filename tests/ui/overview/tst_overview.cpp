@@ -212,14 +212,14 @@ private Q_SLOTS:
         QVERIFY(!table->isVisible());
     }
 
-    void tail_isNotRequestedFromAnOlderEngine()
+    void tail_isNotRequestedBeforeTheFlowIsMeasured()
     {
         Shell shell(QStringLiteral("raft"));
         shell.edit = [](ClusterSnapshot& snapshot) { snapshot.flow = {}; };
         shell.bench.run(1);
         shell.window.showView(QStringLiteral("overview"));
         QCOMPARE(shell.tailRequests(), 0);
-        QVERIFY(showsText(shell.window, QStringLiteral("Upgrade the engine")));
+        QVERIFY(showsText(shell.window, QStringLiteral("No records yet")));
     }
 
     void outputRows_becomeColumns_withRoundedNumbers()

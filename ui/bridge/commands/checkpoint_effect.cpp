@@ -74,9 +74,7 @@ QString checkpointEffectText(const ClusterSnapshot& now, const SnapshotHistory& 
     if (QString same = sameIntervalText(now); !same.isEmpty()) return same;
     const RecoveryParts parts = recoveryPartsOf(now);
     const auto side = [&](const QString& rate, double bytesPerSecond, std::int64_t replayMs) {
-        QString written = estimateText(formatByteRate(bytesPerSecond));
-        // An earlier release reports only the bytes.
-        if (gain.singleCheckpointsPerSecond <= 0) return written;
+        const QString written = estimateText(formatByteRate(bytesPerSecond));
         return QObject::tr("%1 checkpoints/s, %2, recovery %3")
             .arg(rate, written,
                  estimateText(formatMillis(static_cast<double>(parts.restoreMs + replayMs))));

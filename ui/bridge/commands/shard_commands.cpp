@@ -71,7 +71,7 @@ std::uint64_t movePartition(EngineBridge& bridge, const PartitionStep& step)
 {
     const SnapshotPtr now = bridge.newest();
     if (!now || step.partition >= now->partitions.size()) return 0;
-    // A plan can be undone, but it neither redirects a move nor runs during a rolling upgrade.
+    // A plan can be undone, but it neither redirects a move nor spans several jobs.
     const bool plans = !lacksShards(now.get()) && now->partitions[step.partition].target.empty();
     const auto to = std::ranges::find(now->machines, step.to.value, &MachineSnapshot::node);
     if (plans || to == now->machines.end())

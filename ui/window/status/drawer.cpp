@@ -91,11 +91,7 @@ void Drawer::buildActs(QWidget* bar)
             forAlerts([this, until](const QString& id) { alerts_.book().silence(id, until); });
         });
     add(tr("Send a test alert"), tr("Tests the webhook or command of the setting alert-to"),
-        [this] {
-            // An older engine could not decode the command.
-            if (bridge_.newest() && bridge_.newest()->diagnosis.isKnown())
-                bridge_.send(TestAlertCommand{}, {});
-        });
+        [this] { bridge_.send(TestAlertCommand{}, {}); });
     add(tr("Alert thresholds\u2026"), tr("Set the thresholds that raise alerts"),
         [this] { Q_EMIT limitsWanted(); });
 }
