@@ -229,23 +229,6 @@ double realMsPerSeed(const Totals& totals, Nanos real)
     return toMillis(real) / static_cast<double>(totals.seeds);
 }
 
-// Scripts written for the first release read these names.
-void addFirstReleaseKeys(nlohmann::ordered_json& json)
-{
-    static constexpr std::pair<const char*, const char*> kAliases[] = {
-        {"virtual_seconds", "virtualSeconds"}, {"virtual_per_real", "virtualPerReal"},
-        {"ms_per_seed", "msPerSeed"},          {"exit_code", "exitCode"},
-        {"node_kills", "nodeKills"},           {"bit_flips", "bitFlips"},
-        {"messages_lost", "messagesLost"},     {"no_progress", "noProgress"},
-        {"fault_plan", "faultPlan"},           {"last_trace", "lastTrace"},
-        {"shard_events", "shardEvents"}};
-    for (const auto& [name, alias] : kAliases) {
-        if (!json.contains(name)) continue;
-        nlohmann::ordered_json value = json[name];  // adding a key moves the others
-        json[alias] = std::move(value);
-    }
-}
-
 std::string summaryJson(const Totals& totals, Nanos real)
 {
     nlohmann::ordered_json json;
@@ -261,7 +244,6 @@ std::string summaryJson(const Totals& totals, Nanos real)
         json["counts"][name] = count;
     json["hash"] = hex(totals.hash);
     json["exit_code"] = totals.exitCode;
-    addFirstReleaseKeys(json);
     return json.dump();
 }
 
@@ -316,7 +298,6 @@ std::string simulationJson(const SimulateCommand& command, const SimulationRepor
         json["again"] = replayCommand(command, report.seed);
     }
     if (!history.empty()) json["history"] = history;
-    addFirstReleaseKeys(json);
     // A violation may quote a key that is no UTF-8.
     return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }

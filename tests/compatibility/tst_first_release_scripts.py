@@ -50,17 +50,6 @@ class FirstReleaseScripts(ProgramTest):
                          "--key", "k", "--listen", self.free_endpoint(), code=2)
         self.assertIn("--insecure", done.stderr)
 
-    def test_simulate_has_the_old_keys_beside_the_new(self):
-        lines = self.call("simulate", "--seed", "7", "--json").stdout
-        seed, summary = map(json.loads, lines.splitlines())
-        for document, old, new in (
-                (seed, "virtualSeconds", "virtual_seconds"), (seed, "nodeKills", "node_kills"),
-                (seed, "bitFlips", "bit_flips"), (seed, "messagesLost", "messages_lost"),
-                (summary, "virtualSeconds", "virtual_seconds"), (summary, "exitCode", "exit_code"),
-                (summary, "virtualPerReal", "virtual_per_real"),
-                (summary, "msPerSeed", "ms_per_seed")):
-            self.assertEqual(document[old], document[new])
-
     def test_latency_is_an_object_even_when_nothing_was_measured(self):
         short, idle = (json.loads(self.finish(*STREAM).stdout)["latency_us"] for _ in range(2))
         self.assertEqual(idle, {"p50": 0, "p90": 0, "p99": 0, "p999": 0, "max": 0})
