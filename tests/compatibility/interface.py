@@ -1,6 +1,6 @@
 """Lists what scripts and plug-ins can rely on in a foreshard program, one fact a line.
 
-Usage: interface.py FORESHARD [PLUGIN_HEADER] > released/NAME.txt
+Usage: interface.py FORESHARD [PLUGIN_HEADER] > interface.txt
 """
 import contextlib
 import http.client
