@@ -160,8 +160,6 @@ Result<std::string> manageJob(const CtlConnection& ctl, const CtlJobFlags& flags
     command.task = (SystemRandom().next() >> 1U) + 1;
     if (createsVersion(command.action)) {
         FS_TRY(const JobChangePlan plan, askForPlan(ctl, command));
-        if (flags.fromNow && plan.method >= JobMethod::kEdit && plan.method != JobMethod::kContinue)
-            return Error{Errc::kUnsupported, "a machine does not know --from-now: upgrade it"};
         if (ctl.dryRun && ctl.json)
             return jobDocument({{"method", nameOf(plan.method)},
                                 {"discards", plan.discards},
