@@ -64,7 +64,6 @@ public:
     bool handOver(const std::function<bool(const MachineSnapshot&)>& fits = {});
 
 private:
-    void upgradeFormat();
     struct Request {
         RosterWish wish;
         Instant until;
@@ -80,6 +79,7 @@ private:
     // True once the machine is no member of the Raft log, for good.
     bool letGo(const Machine& machine);
     void settleMembers();
+    void upgradeFormat();
 
     Strand& strand_;
     ReplicatedLog& log_;

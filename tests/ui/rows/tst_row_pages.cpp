@@ -367,8 +367,7 @@ private Q_SLOTS:
                    "[run]\nsql = \"job.sql\"\npredictor = \"off\"\nshards = 1\nkeep-checkpoints = "
                    "1\npolicy = \"fixed:500\"\n");
         rig.hasCluster = true;
-        QVERIFY(rig.run("start --config job.toml --data d --partitions 2")
-                && rig.connect("d/m0"));
+        QVERIFY(rig.run("start --config job.toml --data d --partitions 2") && rig.connect("d/m0"));
         QTRY_COMPARE_WITH_TIMEOUT(rig.account("paid"), (Counts{89, 0, 0, 0, 10, 0}),
                                   kRowsPatienceMs);
         const auto& overview = rig.show<OverviewView>("overview");

@@ -17,8 +17,7 @@ constexpr char kBarrierKey[] = "barrier";  // of a blob that never exists
 struct PartitionMachine::Parts {
     Parts(Env& outer, Options given, PartitionWorkers& workers)
         : options(std::move(given)),
-          door(outer,
-               {options.self, options.roster, options.version, options.protocol}, hooks()),
+          door(outer, {options.self, options.roster, options.version, options.protocol}, hooks()),
           env{outer.strand, outer.disk, door, outer.random},
           processes(workers),
           agent(std::in_place, env, options.self.name, workers, options.log),
