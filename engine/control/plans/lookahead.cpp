@@ -136,7 +136,7 @@ std::optional<Preparation> Lookahead::splitForNodes() const
     const std::string wanted = std::to_string(wantedNodes_);
     Preparation splits{PlanCommand{*steps},
                        heaviest.shard,
-                       "rescale " + wanted,
+                       "reshard " + wanted,
                        "there are too few shards for " + wanted + " nodes, and "
                            + nameOf(heaviest.shard) + " is at " + std::to_string(load / 10'000)
                            + " % load",
