@@ -329,14 +329,12 @@ private Q_SLOTS:
         QVERIFY(!parseToken(text).ok());
     }
 
-    void invitations_needANewNameAndTheNewFormat_andAreBounded()
+    void invitations_needANewName_andAreBounded()
     {
         Roster roster;
         const auto invite = [&roster](const std::string& name) {
             return changeClients(roster, {name, toHex(newCurvePair().open)}).ok();
         };
-        QVERIFY(!invite("ann"));
-        roster.dataFormat = 4;
         QVERIFY(invite("ann") && !invite("ann") && !invite("a b") && !invite(" a") && !invite(""));
         for (std::size_t i = 0; i < kClientInvitationsMax; ++i)
             invite(std::to_string(i));
