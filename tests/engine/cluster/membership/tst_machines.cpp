@@ -1,4 +1,5 @@
 // What a machine with a valid key may say, and who may change the roster.
+#include "engine/cluster/membership/edge_clock.h"
 #include "engine/cluster/nodes/owner_nodes.h"
 #include "engine/common/wire/senders.h"
 #include "tests/support/door_rig.h"
