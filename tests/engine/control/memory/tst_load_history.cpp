@@ -1,7 +1,7 @@
 #include "engine/common/base/split_mix.h"
-#include "engine/common/wire/cluster_codec.h"
 #include "engine/common/wire/codec.h"
 #include "engine/control/memory/load_memory.h"
+#include "engine/control/scaling/capacity_keeper.h"
 #include "tests/engine/control/control_stage.h"
 
 #include <QtTest>
@@ -266,5 +266,4 @@ private Q_SLOTS:
 };
 
 QTEST_GUILESS_MAIN(LoadHistoryTest)
-#include "engine/control/scaling/capacity_keeper.h"
 #include "tst_load_history.moc"
