@@ -986,7 +986,6 @@
     <message><source>A recording contains no records.</source><translation>Eine Aufzeichnung enthält keine Records.</translation></message>
     <message><source>Records are shown only for the present. Go live to see them.</source><translation>Records werden nur in der Live-Ansicht gezeigt.</translation></message>
     <message><source>No records yet.</source><translation>Noch keine Records.</translation></message>
-    <message><source>This engine does not provide recent records. Upgrade the engine to see them.</source><translation>Diese Engine liefert keine aktuellen Records. Dafür ist eine neuere Version nötig.</translation></message>
     <message><source>No new records since the job was last started or resumed.</source><translation>Keine neuen Records seit dem letzten Start des Jobs.</translation></message>
     <message><source>Output is shown while connected to a running job. All results are on the Results page.</source><translation>Ausgaben erscheinen bei Verbindung zu einem laufenden Job. Alle Ergebnisse stehen auf der Seite Ergebnisse.</translation></message>
     <message><source>This job has no sink. Its results are on the Results page.</source><translation>Dieser Job hat keine Senke. Seine Ergebnisse stehen auf der Seite Ergebnisse.</translation></message>
@@ -2265,7 +2264,6 @@
     <message><source>Kill a worker</source><translation>Worker hart beenden</translation></message>
     <message><source>Kill a machine</source><translation>Maschine hart beenden</translation></message>
     <message><source>If %1 failed now, the partition would pause for about %2.</source><translation>Fiele %1 jetzt aus, würde die Partition etwa %2 pausieren.</translation></message>
-    <message><source>Finish the rolling upgrade first.</source><translation>Zuerst das rollierende Upgrade abschließen.</translation></message>
     <message><source>Estimated pause: %1.</source><translation>Geschätzte Pause: %1.</translation></message>
     <message><source>Drag a shard or a partition to a machine.   P: select partition   M: move   D: draft   S: split   I: interval</source><translation>Shard oder Partition auf eine Maschine ziehen.   P: Partition   M: verschieben   D: Entwurf   S: teilen   I: Intervall</translation></message>
     <message><source>Cancel the move</source><translation>Umzug abbrechen</translation></message>
@@ -2567,8 +2565,8 @@
     <message><source>release one first</source><translation>Geben Sie zuerst einen frei</translation></message>
     <message><source>{actor} has read-only access: this key has the role viewer</source><translation>{actor} darf nur lesen: Dieser Schlüssel hat die Rolle viewer</translation></message>
     <message><source>use a key with the role operator</source><translation>Verwenden Sie einen Schlüssel mit der Rolle operator</translation></message>
-    <message><source>the cluster still writes data format 2</source><translation>Der Cluster schreibt noch Datenformat 2</translation></message>
-    <message><source>upgrade every machine first</source><translation>Aktualisieren Sie zuerst alle Maschinen</translation></message>
+    <message><source>the cluster's data format is not converted yet</source><translation>Das Datenformat des Clusters ist noch nicht umgewandelt</translation></message>
+    <message><source>start every machine with this version</source><translation>Starten Sie jede Maschine mit dieser Version</translation></message>
     <message><source>the shard map is at version {version}, not {expected}: it has changed</source><translation>Die Shard-Zuordnung hat Version {version} statt {expected}</translation></message>
     <message><source>review the change and try again</source><translation>Prüfen Sie die Änderung, und versuchen Sie es erneut</translation></message>
     <message><source>the partition table has changed</source><translation>Die Partitionstabelle hat sich geändert</translation></message>

@@ -60,8 +60,6 @@ public:
     // Also stretches the election timeout.
     void setSlowdowns(Slowdowns slowdowns);
     const Slowdowns& slowdowns() const { return slowdowns_; }
-    // Switches the data format if these machines read the new one. REQUIRES: isReady().
-    void upgradeFormat(Awaited awaited = Awaited::kAll);
     // Asks another machine to lead, one that `fits` if that is set. False: none is there.
     bool handOver(const std::function<bool(const MachineSnapshot&)>& fits = {});
 
@@ -81,6 +79,7 @@ private:
     // True once the machine is no member of the Raft log, for good.
     bool letGo(const Machine& machine);
     void settleMembers();
+    void upgradeFormat();
 
     Strand& strand_;
     ReplicatedLog& log_;

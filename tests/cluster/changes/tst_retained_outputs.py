@@ -29,8 +29,8 @@ class RetainedOutputs(ProgramTest):
         self.append("in.csv", "n,padding")
         self.append("settings.toml", "[run]", 'predictor = "off"', "retain-bytes = 1",
                     f"rate = {RATE}", 'policy = "fixed:100"')
-        self.addCleanup(self.call, "cluster", "down", "--data", "c")
-        self.call("cluster", "up", "--no-job", "--data", "c", "--config", "settings.toml",
+        self.addCleanup(self.call, "stop", "--data", "c")
+        self.call("start", "--no-job", "--data", "c", "--config", "settings.toml",
                   "--machines", 1, "--partitions", 1, "--replica", f"jetstream:{broker.address}")
 
     def status(self, *job):
@@ -43,7 +43,7 @@ class RetainedOutputs(ProgramTest):
             CREATE TABLE t (n BIGINT, padding TEXT) WITH (path = '{self.folder}/in.csv');
             CREATE TABLE f (n BIGINT) WITH (path = '{self.folder}/out.csv');
             INSERT INTO f SELECT n * {factor} FROM t;""")
-        return *self.connect, "job", "deploy", "job.sql"
+        return "deploy", "--data", self.machine.data, "job.sql"
 
     def add_rows(self, count, width):
         self.append("in.csv", *(f"1,{os.urandom(width // 2).hex()}" for _ in range(count)))
