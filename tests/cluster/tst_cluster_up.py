@@ -1,4 +1,4 @@
-"""`foreshard cluster up` and `down`: a complete cluster on this computer."""
+"""`foreshard start` and `stop`: a complete cluster on this computer."""
 import collections
 import contextlib
 import json
@@ -35,7 +35,7 @@ class ClusterUp(ProgramTest):
     def setUp(self):
         super().setUp()
         self.cluster = self.folder / "foreshard-cluster"
-        self.addCleanup(self.down)
+        self.addCleanup(self.down, code=None)
         (self.folder / "orders").mkdir()
         self.orders = []
         self.send(300)
@@ -52,11 +52,11 @@ class ClusterUp(ProgramTest):
             self.append(f"orders/{n % 7}.jsonl", json.dumps(row))
 
     def up(self, *flags, code=0):
-        return self.call("cluster", "up", *flags, code=code)
+        return self.call("start", *flags, code=code)
 
     def start_up(self, *flags, folder=None):
         process = self.enterContext(subprocess.Popen(
-            [PROGRAM, "cluster", "up", *map(str, flags)], cwd=folder or self.folder, text=True,
+            [PROGRAM, "start", *map(str, flags)], cwd=folder or self.folder, text=True,
             stdout=subprocess.PIPE, stderr=subprocess.PIPE))
         self.addCleanup(process.terminate)
         return process
@@ -66,8 +66,8 @@ class ClusterUp(ProgramTest):
         self.assertEqual(process.returncode, code, errors)
         return errors
 
-    def down(self):
-        done = self.call("cluster", "down", "--data", self.cluster)
+    def down(self, code=0):
+        done = self.call("stop", "--data", self.cluster, code=code)
         self.wait_for(lambda: not self.processes())
         return done
 
@@ -108,7 +108,7 @@ class ClusterUp(ProgramTest):
         self.assertCountEqual([(one["machine"], one["state"]) for one in status["partitions"]],
                               [("m0", "running"), ("m1", "running"), ("m2", "running")])
         self.assertEqual([one["epoch"] for one in status["partitions"]], [1] * 3)  # none has moved
-        self.assertEqual(printed["Results"][1:], ["results", "--data", f"{self.cluster}/m0"])
+        self.assertEqual(printed["Results"][1:], ["results"])
         self.assertEqual(printed["Console"][1:], ["--connect", f"ipc://{self.cluster}/m0/ctl.sock"])
         self.assert_results(self.orders)
         running = self.processes()
@@ -253,7 +253,7 @@ class ClusterUp(ProgramTest):
                       self.up("--sql", "job.sql", "--data", "orders", code=2).stderr)
         self.write_job("path = 'orders', format = 'jsonl'", "SELECT unknown_column FROM orders;")
         self.assertIn("unknown_column", self.up("--sql", "job.sql", code=2).stderr)
-        self.assertIn("there is no cluster", self.down().stderr)
+        self.assertIn("there is no cluster", self.down(code=None).stderr)
         self.assertFalse(self.cluster.exists())
         self.assertEqual(len(list((self.folder / "orders").iterdir())), 7)
 
@@ -283,7 +283,7 @@ class ClusterUp(ProgramTest):
         process.kill()
         process.wait()
         self.assertIn("nats-server did not stop within --timeout and is killed",
-                      self.call("cluster", "down", "--timeout", 1).stderr)
+                      self.call("stop", "--timeout", 1).stderr)
         self.assertIn("is not running", self.down().stderr)
 
 

@@ -59,9 +59,9 @@ class Catalog(CatalogTest):
         queries = ['TABLE shop."Item" ORDER BY 1', "TABLE counted ORDER BY 1",
                    "SELECT count(*), sum(length(note)) FROM clicks"]
         before, objects = [self.rows(query) for query in queries], self.rows("SHOW OBJECTS")
-        self.call("cluster", "backup", "--data", self.cluster / "m0", "--to", "saved")
+        self.call("backup", "--data", self.cluster / "m0", "--to", "saved")
         self.assertNotIn("hidden", self.read("saved/catalog.sql"))
-        self.call("cluster", "down")
+        self.call("stop")
         shutil.rmtree(self.cluster)
         for written in self.folder.glob("copied.*"):
             written.unlink()
@@ -240,7 +240,7 @@ class Catalog(CatalogTest):
         (self.folder / "job.sql").write_text(
             f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');"
             f"CREATE MATERIALIZED VIEW deployed AS {query}")
-        self.operate("job", "deploy", "job.sql", *flags)
+        self.operate("job.sql", *flags, command="deploy")
 
     def test_deployments_leave_the_other_jobs_and_the_connections_running(self):
         self.rows("CREATE TABLE t (n int); INSERT INTO t VALUES (7);"
@@ -258,7 +258,7 @@ class Catalog(CatalogTest):
                          ["deployed job", "materialized view"])
         self.assertIn("deployed job", self.assert_fails("42P07", "DROP VIEW deployed"))
         self.deploy("SELECT n + 1 AS n FROM i", "--reprocess")
-        self.operate("job", "rescale", 2)
+        self.operate("job", "repartition", 2)
         self.rows("INSERT INTO t VALUES (8)")
         self.assertIn(4, next(changes))
         self.await_rows(joined, [(4,)])
@@ -269,12 +269,12 @@ class Catalog(CatalogTest):
 
     def test_a_cluster_that_began_with_a_job_gets_an_operator(self):
         self.append("in.csv", "n", "3")
-        self.call("cluster", "down")
+        self.call("stop")
         shutil.rmtree(self.cluster)
         self.append("job.sql", f"CREATE TABLE i WITH (path = '{self.folder}/in.csv');",
                     "CREATE MATERIALIZED VIEW deployed AS SELECT n FROM i")
         self.enterContext(unittest.mock.patch.dict(os.environ, FORESHARD_PG_PASSWORD=""))
-        self.printed = self.call("cluster", "up", "--machines", 1, "--sql", "job.sql",
+        self.printed = self.call("start", "--machines", 1, "--sql", "job.sql",
                                  "--pg-listen", f"127.0.0.1:{self.http_port}").stdout
         self.assertEqual(self.psql("CREATE TABLE t AS SELECT 4 AS n; TABLE t"), "4\n")
 
@@ -335,7 +335,8 @@ class Catalog(CatalogTest):
             [(one["version"], one["change"], one["partitions"]) for one in versions["versions"]],
             [(1, "created", 1), (2, "other options", 1), (3, "replaced by a new job", 2),
              (4, "replaced by a new job", 1)])
-        self.assertIn("CREATE OR REPLACE", self.ctl("--job", "total", "job", "rescale", 2).stderr)
+        self.assertIn("CREATE OR REPLACE",
+                      self.ctl("--job", "total", "job", "repartition", 2).stderr)
         self.assert_fails("42809", "SHOW VERSIONS t")
 
     def test_a_replaced_sink_rewrites_its_destination_only_when_asked_to(self):

@@ -217,7 +217,7 @@ class Values(CatalogTest):
     def replace_cluster(self):
         (self.folder / "saved").mkdir(0o755)
         self.call("backup", "--data", self.cluster / "m0", "--to", "saved")
-        self.call("cluster", "down")
+        self.call("stop")
         shutil.rmtree(self.cluster)
         self.start_cluster()
 

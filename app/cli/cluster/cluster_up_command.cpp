@@ -39,8 +39,7 @@ LocalControls localControlsOf(const UpFlags& flags)
             [] { return waitForSignal(0) != 0; },
             flags.pgListen,
             flags.keepsFailing,
-            flags.httpListen,
-            !flags.isOlderSpelling};
+            flags.httpListen};
 }
 
 // Leaves the replica empty if the job needs a private broker.
@@ -148,15 +147,10 @@ std::string dataArgument(const UpFlags& flags, const LocalFolder& folder)
     return flags.data == kDefaultClusterFolder ? "" : " --data " + quotedForShell(folder.path);
 }
 
-// Scripts may run the lines of `cluster up`, so these keep their spelling and name their folders.
 std::string nextCommands(const UpFlags& flags, const LocalFolder& folder,
                          const MachineFolder& machine, std::uint32_t machines)
 {
-    const bool isOlder = flags.isOlderSpelling;
-    const std::string data =
-        isOlder ? " --data " + quotedForShell(machine.path) : dataArgument(flags, folder);
-    const std::string stop =
-        isOlder ? "cluster down --data " + quotedForShell(folder.path) : "stop" + data;
+    const std::string data = dataArgument(flags, folder);
     const Result<Membership> here = machine.read();
     const std::string use = here.ok() && here->roster.awaitsJob
                                 ? "  Deploy:   foreshard deploy FILE"
@@ -168,20 +162,14 @@ std::string nextCommands(const UpFlags& flags, const LocalFolder& folder,
                      + " psql -h " + login->hosts(machines) + " -p " + login->port() + " -U "
                      + LocalLogin::kUser + " foreshard\n";
     return "The cluster is running. Its logs are in " + folder.path + ".\n" + sql
-           + "  Status:   foreshard " + (isOlder ? "cluster status" : "status") + data + '\n' + use
-           + data + "\n  Console:  foreshard-console --connect "
-           + quotedForShell(machine.localEndpoint()) + "\n  Stop:     foreshard " + stop + '\n';
+           + "  Status:   foreshard status" + data + '\n' + use + data
+           + "\n  Console:  foreshard-console --connect " + quotedForShell(machine.localEndpoint())
+           + "\n  Stop:     foreshard stop" + data + '\n';
 }
 
 Status clusterDown(UpFlags& flags)
 {
     FS_TRY(const LocalFolder folder, localFolderOf(flags));
-    FS_TRY(const bool inUse, folder.isInUse());
-    if (!inUse) {
-        say("there is no cluster in " + folder.path + ": to stop another one, pass its --data",
-            Tone::kWarning);
-        return {};
-    }
     const LocalControls controls = localControlsOf(flags);
     FS_TRY(const std::shared_ptr<void> lock, folder.lock(controls));
     FS_TRY(const std::size_t stopped, stopLocalCluster(folder, controls));
@@ -243,34 +231,22 @@ void addUpOptions(CLI::App& command, UpFlags& flags)
                      "only warn if the broker or a sink refuses what the cluster needs");
 }
 
-struct LocalCommands {
-    std::shared_ptr<UpFlags> flags = std::make_shared<UpFlags>();
-    int& exitCode;
+void addLocalCommand(CLI::App& command, const std::shared_ptr<UpFlags>& flags, int& exitCode,
+                     Status (*work)(UpFlags&))
+{
+    command.callback([flags, work, &exitCode] {
+        const Status done = work(*flags);
+        exitCode = done.ok() ? 0 : reportError(done.error());
+    });
+}
 
-    void addStart(CLI::App& command, Status (*work)(UpFlags&)) const
-    {
-        add(command, "folder of the whole cluster (default: foreshard-cluster)",
-            "seconds to wait until every partition runs (default: 60)", work);
-        addUpOptions(command, *flags);
-    }
-
-    void addStop(CLI::App& command, const char* dataHelp, Status (*work)(UpFlags&)) const
-    {
-        add(command, dataHelp, "seconds to wait before a process is killed (default: 60)", work);
-    }
-
-    void add(CLI::App& command, const char* dataHelp, const char* timeoutHelp,
-             Status (*work)(UpFlags&)) const
-    {
-        addOption(command, "--data DIR", flags->data, dataHelp);
-        addOption(command, "--timeout SECONDS", flags->timeout, timeoutHelp)
-            ->check(CLI::Range(1U, 3600U));
-        command.callback([given = flags, work, &code = exitCode] {
-            const Status done = work(*given);
-            code = done.ok() ? 0 : reportError(done.error());
-        });
-    }
-};
+void addFolderOptions(CLI::App& command, UpFlags& flags, const char* dataHelp,
+                      const char* timeoutHelp)
+{
+    addOption(command, "--data DIR", flags.data, dataHelp);
+    addOption(command, "--timeout SECONDS", flags.timeout, timeoutHelp)
+        ->check(CLI::Range(1U, 3600U));
+}
 
 }  // namespace
 
@@ -316,24 +292,18 @@ Status previewLocalCluster(UpFlags& flags)
 
 void addStartAndStopCommands(CLI::App& app, int& exitCode)
 {
-    const LocalCommands commands{.exitCode = exitCode};
-    commands.flags->job.configFile = [&app] { return configPathOf(app); };
-    commands.addStart(*app.add_subcommand("start", "start or resume a cluster on this computer"),
-                      startAnyDirectory);
-    commands.addStop(
-        *app.add_subcommand("stop", "stop a local cluster, a machine or a run, and keep its data"),
-        kAnyDirectoryHelp, stopAnyDirectory);
-}
-
-void addLocalClusterCommands(CLI::App& cluster, const std::function<std::string()>& configFile,
-                             int& exitCode)
-{
-    const LocalCommands commands{.exitCode = exitCode};
-    commands.flags->job.configFile = configFile;
-    commands.flags->isOlderSpelling = true;
-    commands.addStart(*cluster.add_subcommand("up", olderSpellingOf("foreshard start")), clusterUp);
-    commands.addStop(*cluster.add_subcommand("down", olderSpellingOf("foreshard stop")),
-                     "folder of the whole cluster (default: foreshard-cluster)", clusterDown);
+    const auto flags = std::make_shared<UpFlags>();
+    flags->job.configFile = [&app] { return configPathOf(app); };
+    CLI::App& start = *app.add_subcommand("start", "start or resume a cluster on this computer");
+    addFolderOptions(start, *flags, "folder of the whole cluster (default: foreshard-cluster)",
+                     "seconds to wait until every partition runs (default: 60)");
+    addUpOptions(start, *flags);
+    addLocalCommand(start, flags, exitCode, startAnyDirectory);
+    CLI::App& stop =
+        *app.add_subcommand("stop", "stop a local cluster, a machine or a run, and keep its data");
+    addFolderOptions(stop, *flags, kAnyDirectoryHelp,
+                     "seconds to wait before a process is killed (default: 60)");
+    addLocalCommand(stop, flags, exitCode, stopAnyDirectory);
 }
 
 }  // namespace foreshard

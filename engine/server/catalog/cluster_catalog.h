@@ -22,7 +22,7 @@ public:
         std::function<Status(const JobDefinition&, CatalogJob&)> retune;
         std::uint64_t viewBytesMax = 0;
         std::string machineFolder;
-        bool refusesChanges = false;  // of the catalog, because of --no-deploy
+        bool refusesChanges = false;  // of the catalog, because of --no-deploy or its roles
     };
 
     ClusterCatalog(Host host, Roster roster) : host_(std::move(host)), roster_(std::move(roster)) {}

@@ -25,7 +25,7 @@ constexpr Nanos kSpreadWait = 2s;
 Status prepareFolder(const LocalFolder& folder, const NewLocalCluster& fresh,
                      const LocalControls& controls)
 {
-    // An `up` that was killed before it created the first machine may have left its broker.
+    // A `start` that was killed before it created the first machine may have left its broker.
     FS_TRY_STATUS(stopLocalCluster(folder, controls));
     std::error_code error;
     const std::string here = std::filesystem::current_path(error).string();
@@ -104,12 +104,7 @@ private:
             keepStoredListeners(index);
             return {};
         }
-        const bool lacksLogin =
-            !controls_.pgListen.empty() && environmentValue("FORESHARD_PG_PASSWORD").empty();
-        if (stored_.roster.awaitsJob || controls_.servesSql || !httpAddress_.empty() || lacksLogin
-            || hasLogin()) {
-            FS_TRY(login_, LocalLogin::prepare(folder_, controls_.pgListen));
-        }
+        FS_TRY(login_, LocalLogin::prepare(folder_, controls_.pgListen));
         return {};
     }
 
@@ -120,11 +115,9 @@ private:
             controls_.warn(flag + " is not applied: " + folder_.machineService(firstRunning).name
                            + " is already running: run `foreshard stop` first");
         };
-        const bool isFirstRunning = firstRunning == 0;
-        if (!controls_.pgListen.empty() && controls_.pgListen != login_.address
-            && (hasLogin() || isFirstRunning || environmentValue("FORESHARD_PG_PASSWORD").empty()))
+        if (!controls_.pgListen.empty() && controls_.pgListen != login_.address)
             refuse("--pg-listen");
-        const bool mayOpenHttp = hasLogin() && login_.httpAddress.empty() && !isFirstRunning;
+        const bool mayOpenHttp = hasLogin() && login_.httpAddress.empty() && firstRunning > 0;
         if (httpAddress_ == login_.httpAddress || mayOpenHttp) return;
         refuse("--http-listen");
         httpAddress_ = login_.httpAddress;
@@ -132,15 +125,13 @@ private:
 
     void addClientFlags(std::uint32_t index, std::vector<std::string>& command) const
     {
-        const auto add = [&](const char* flag, const std::string& first) {
-            if (!first.empty())
-                command.insert(command.end(), {flag, LocalLogin::addressOfMachine(first, index)});
-        };
-        if (hasLogin())
-            command.insert(command.end(), {"--pg-operators", LocalLogin::operatorsFile(folder_)});
-        if (hasLogin() || !environmentValue("FORESHARD_PG_PASSWORD").empty())
-            add("--pg-listen", hasLogin() ? login_.address : controls_.pgListen);
-        add("--http-listen", httpAddress_);
+        if (!hasLogin()) return;
+        command.insert(command.end(),
+                       {"--pg-operators", LocalLogin::operatorsFile(folder_), "--pg-listen",
+                        LocalLogin::addressOfMachine(login_.address, index)});
+        if (!httpAddress_.empty())
+            command.insert(command.end(),
+                           {"--http-listen", LocalLogin::addressOfMachine(httpAddress_, index)});
     }
 
     // Asks the leader until it answers.

@@ -1,7 +1,7 @@
 #pragma once
-// The operator's login of a local cluster without a job or without another login, and the addresses
-// at which its machines accept clients. All machines use the same ports, each on a loopback address
-// of its own, so one line of the password file covers them.
+// The operator's login of a local cluster, and the addresses at which its machines accept clients.
+// All machines use the same ports, each on a loopback address of its own, so one line of the
+// password file covers them.
 #include "engine/server/local_cluster/local_folder.h"
 #include "engine/server/local_cluster/reserved_port.h"
 

@@ -19,7 +19,6 @@ struct LocalControls {
     std::string pgListen = {};        // of the first machine; empty: as stored
     bool keepsFailing = false;        // a failing partition does not fail the start
     std::string httpListen = {};      // of the first machine, or "off"; empty: as stored
-    bool servesSql = false;           // the machines have a PostgreSQL port even with a job
     // Whether a partition's problem would remain however long the start waited. May be empty.
     std::function<bool(const std::string&)> isPermanent = {};
 };

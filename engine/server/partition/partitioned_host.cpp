@@ -1,5 +1,6 @@
 #include "engine/server/partition/partitioned_host.h"
 
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/membership/generation_change.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/membership/succession.h"
@@ -30,7 +31,6 @@
 #include "engine/server/partition/repairs.h"
 #include "engine/server/partition/undivided/edge_folder.h"
 #include "engine/server/partition/undivided/undivided_lead.h"
-#include "engine/server/partition/undivided/upgrade_node.h"
 #include "engine/server/partition/view_service.h"
 #include "engine/server/partition/worker/worker_processes.h"
 
@@ -54,6 +54,17 @@ constexpr char kNoLeaderOfUndivided[] =
     "machine: no leader: most control machines are unreachable, the next edge is waiting, or this "
     "machine was removed: read the log of an edge";
 
+std::string whyNoLeader(const MachineDoor& door, const Machine& self)
+{
+    const Roster& roster = door.roster();
+    if (!awaitsConversion(roster))
+        return rulesOf(roster).followsLeader ? kNoLeaderOfUndivided : kNoLeader;
+    // Only control machines hear the others.
+    const std::string awaited =
+        self.is(MachineRole::kControl) ? conversionWarning(roster, door.machines()) : "";
+    return "machine: " + (awaited.empty() ? checkIsConverted(roster).error().message : awaited);
+}
+
 BalanceMode balanceOf(const RunWords& words)
 {
     return named<BalanceMode>(words.balance).value_or(BalanceMode::kOff);
@@ -67,7 +78,7 @@ public:
     {
         FS_TRY_STATUS(open());
         std::uint32_t format = now_.roster.dataFormat;
-        const bool upgrades = awaitsUpgrade(now_.roster);
+        const bool sharesLog = jobSharesControlLog(now_.roster);
         std::uint64_t generation = now_.roster.generation;
         const MachineRoles roles = now_.self.roles;
         UsageMeter usage(options_.folder.path, UsageMeter::Scope::kWithChildren);
@@ -79,7 +90,7 @@ public:
                 std::this_thread::sleep_for(kFlushTakes);
                 return {};
             }
-            if (upgrades != awaitsUpgrade(now_.roster)) restart("the data format changed");
+            if (sharesLog != jobSharesControlLog(now_.roster)) restart("the data format changed");
             if (std::exchange(generation, now_.roster.generation) != now_.roster.generation) {
                 if (!rules().dividesJob || roles != now_.self.roles)
                     restart("the machine has other duties");
@@ -212,15 +223,12 @@ private:
 
     Status openUndivided(const RunWords& words)
     {
-        const bool upgrades = awaitsUpgrade(now_.roster);
-        if (now_.self.is(MachineRole::kControl) && !upgrades)
+        if (now_.self.is(MachineRole::kControl) && !jobSharesControlLog(now_.roster))
             FS_TRY_STATUS(options_.folder.separateLog());
         if (now_.self.is(MachineRole::kEdge))
             FS_TRY_STATUS(bindEdgeFolder(options_.folder, now_.roster, words));
-        kind_.lead.emplace(options_, now_.roster, strand_, member_, leads_,
-                           [this] { machine_->door().lead(member_.log->term()); });
-        if (!upgrades || !now_.self.is(MachineRole::kNode)) return {};
-        return kind_.node.emplace().open(options_, now_);
+        kind_.lead.emplace(options_, now_.roster, strand_, member_, leads_);
+        return {};
     }
 
     void addUndivided(PartitionMachine::Options& machine)
@@ -233,7 +241,6 @@ private:
             if (before) before();
             kind_.lead->leaderHeard();
         };
-        if (kind_.node) kind_.node->addTo(machine, machine_);
     }
 
     bool ownsUndividedJob()
@@ -257,9 +264,8 @@ private:
         machine.awaitedMachines = options_.awaitedMachines;
         machine.services = {makeInvitationService, makeLogRelay};
         machine.onRoster = [this](const Roster& roster) { follower_.offer(roster); };
-        machine.onNoLeader = [this] {
-            options_.log(LogLevel::kWarning,
-                         rules().followsLeader ? kNoLeaderOfUndivided : kNoLeader);
+        machine.onNoLeader = [this, self = now_.self] {
+            options_.log(LogLevel::kWarning, whyNoLeader(machine_->door(), self));
             // The machine may have been removed, and then joins again.
             if (options_.elastic && !stopping_
                 && ((workers_.isIdle() && jobs_->isIdle()) || rules().followsLeader))
@@ -350,8 +356,7 @@ private:
         Agent& agent = machine_->agent();
         const std::optional<bool> led =
             await(options_.drainTimeout, [this, &agent](const auto& done) {
-                if (kind_.node) return machine_->door().drain(done);
-                if (awaitsUpgrade(machine_->door().roster())) return done(false);
+                if (awaitsConversion(machine_->door().roster())) return done(false);
                 if (ownsUndividedJob()) return done(true);
                 jobs_->drainWith(agent, done);
             });
@@ -418,7 +423,6 @@ private:
     struct {
         ClusterRules rules;
         std::optional<UndividedLead> lead;
-        std::optional<UpgradeNode> node;
     } kind_;
     MemberLog member_;
     RosterKeeper* keeper_ = nullptr;
