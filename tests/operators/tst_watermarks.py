@@ -215,7 +215,7 @@ class AdvancingTime(WatermarkTest):
                 self.write(file, rows)
             wanted = [row[1] for row in self.fresh(*self.job("csv:instants"))]
             for source in "csv:a.in", "csv:*.in":
-                got = self.fresh(*self.job(source), "--time-zone", name)
+                got = self.fresh(*self.job(source), "--time-zone", name, "--allow-copies")
                 self.assertEqual([row[1] for row in got], wanted)
                 self.assertEqual(self.listed("--late"), [])
 
