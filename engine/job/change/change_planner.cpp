@@ -3,7 +3,6 @@
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/mutant.h"
 #include "engine/job/edit/sink_edit.h"
-#include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/table/describe_job.h"
 
 #include <algorithm>
@@ -42,19 +41,6 @@ OutputOrigin originAfterEdit(const ChangePlan& plan, const sql::OutputEdit& outp
     return output.states.empty() && std::ranges::none_of(output.tables, isStored)
                ? OutputOrigin::kSource
                : OutputOrigin::kStoredInput;
-}
-
-// These change every output, although the statements may be the same.
-std::vector<std::string> changedJobSettings(const StreamSchema& stored, const StreamSchema& wanted)
-{
-    const auto before = sql::planOf(stored);
-    const auto now = sql::planOf(wanted);
-    std::vector<std::string> notes;
-    if (!before.ok() || !now.ok() || !*before || !*now) return notes;
-    if ((*before)->dialect != (*now)->dialect) notes.emplace_back("the dialect changes");
-    if ((*before)->onError != (*now)->onError)
-        notes.emplace_back("on_error or max-rejects changes which errors the job tolerates");
-    return notes;
 }
 
 class ChangePlanner {

@@ -13,6 +13,19 @@ constexpr std::uint64_t kReservedRounds = 64;
 constexpr std::uint32_t kFailuresBeforeCare = 2;
 constexpr std::uint32_t kCarefulRounds = 4;
 
+std::uint64_t oldestEnded(const RoundRules& rules, const auto& stages, std::uint64_t started)
+{
+    std::uint64_t round = started;
+    for (std::size_t i = 0; i < stages.size(); ++i)
+        if (rules.stages[i].takesPart) round = std::min(round, stages[i].ended);
+    return round;
+}
+
+bool holdsChanges(const RoundRules::Stage& rule, bool mayBeInError, const StageProgress& progress)
+{
+    return rule.holds || mayBeInError || (rule.isOutput && progress.rounds.hasTransactions);
+}
+
 }  // namespace
 
 RoundCore::RoundCore(const sql::Plan& plan, StageProgress& progress, WatermarkCore& watermarks,
@@ -111,19 +124,12 @@ FrameNo RoundCore::outputLimit(std::size_t stage, ShardId id) const
     return cuts.empty() || !shards_.contains(id) ? UINT64_MAX : cuts.front().ends.at(id).n;
 }
 
-std::uint64_t RoundCore::oldestEnded() const
-{
-    std::uint64_t round = started_;
-    for (std::size_t i = 0; i < stages_.size(); ++i)
-        if (rules_.stages[i].takesPart) round = std::min(round, stages_[i].ended);
-    return round;
-}
-
 bool RoundCore::start(Instant now, bool inputIsOver)
 {
     if (!progress_.rounds.mayEndRound() || isAlone_) return false;
     const bool wanted =
-        needed_ > started_ && pace_.allowsRound(now, started_ - oldestEnded(), inputIsOver);
+        needed_ > started_
+        && pace_.allowsRound(now, started_ - oldestEnded(rules_, stages_, started_), inputIsOver);
     if (!wanted && startedElsewhere_ <= started_) return false;
     ++started_;
     pace_.noteRound(now);
@@ -141,7 +147,7 @@ bool RoundCore::end(std::size_t index)
     const Cut& cut = stage.cuts.front();
     if (cut.hasFailed) {
         // The earlier rounds are still worth completing.
-        if (oldestEnded() < stage.ended) return false;
+        if (oldestEnded(rules_, stages_, started_) < stage.ended) return false;
         if (++stage.failures >= kFailuresBeforeCare) stage.carefulRounds = kCarefulRounds;
         abandon(stage.ended + 1);
         return true;
@@ -176,7 +182,7 @@ bool RoundCore::advance(Instant now, bool inputIsOver, bool isStopped)
     for (std::size_t i = 0; i < stages_.size(); ++i)
         changed = end(i) || changed;
     changed = start(now, inputIsOver) || changed;
-    pace_.noteInFlight(started_ - oldestEnded());
+    pace_.noteInFlight(started_ - oldestEnded(rules_, stages_, started_));
     if (changed) limitWatermarks();
     return changed;
 }
@@ -226,39 +232,37 @@ bool RoundCore::mayClose(std::size_t stage) const
            });
 }
 
-bool RoundCore::needsFrame(ShardId id) const
+bool RoundCore::Shard::lacksFrame(const WatermarkCore& watermarks, const OutputErrors& errors) const
 {
-    const Shard& shard = shards_.at(id);
-    const std::int64_t ms = watermarks_.watermarkMs(shard.stage);
-    return shard.needsFrame || (shard.withholds && !errors_.isInError(shard.stage))
-           || (shard.heard.n == shard.sent ? shard.heard.wakeMs <= ms : shard.sentMs < ms);
+    const std::int64_t ms = watermarks.watermarkMs(stage);
+    return needsFrame || (withholds && !errors.isInError(stage))
+           || (heard.n == sent ? heard.wakeMs <= ms : sentMs < ms);
 }
 
-bool RoundCore::holdsChanges(std::size_t stage) const
+// A shard with work left, or with a new failure, would keep its changes while the other shards
+// release theirs.
+bool RoundCore::Shard::mayRelease(const RoundRules& rules, const WatermarkCore& watermarks) const
 {
-    const RoundRules::Stage& rule = rules_.stages[stage];
-    return rule.holds || errors_.mayBeInError(stage)
-           || (rule.isOutput && progress_.rounds.hasTransactions);
+    const RoundRules::Stage& rule = rules.stages[stage];
+    const FrameNo lastWithWork = rule.leavesWork || rule.findsFailures ? sent : 0;
+    return heard.n >= std::max(released, lastWithWork)
+           && heard.wakeMs > watermarks.watermarkMs(stage);
 }
 
 RoundCore::Closing RoundCore::closing() const
 {
-    // A shard with work left, or with a new failure, would keep its changes while the other shards
-    // release theirs.
     const auto isReady = [this](ShardId id) {
-        const Shard& shard = shards_.at(id);
-        const RoundRules::Stage& rule = rules_.stages[shard.stage];
-        const FrameNo lastWithWork = rule.leavesWork || rule.findsFailures ? shard.sent : 0;
-        return shard.heard.n >= std::max(shard.released, lastWithWork)
-               && shard.heard.wakeMs > watermarks_.watermarkMs(shard.stage);
+        return shards_.at(id).mayRelease(rules_, watermarks_);
     };
     Closing all;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
         if (!mayClose(i)) continue;
-        if (holdsChanges(i) && !std::ranges::all_of(stages_[i].shards, isReady)) continue;
+        if (holdsChanges(rules_.stages[i], errors_.mayBeInError(i), progress_)
+            && !std::ranges::all_of(stages_[i].shards, isReady))
+            continue;
         all.stages.set(i);
         for (const ShardId id : stages_[i].shards)
-            if (needsFrame(id)) all.shards.push_back(id);
+            if (shards_.at(id).lacksFrame(watermarks_, errors_)) all.shards.push_back(id);
     }
     return all;
 }
@@ -270,7 +274,8 @@ void RoundCore::stamp(FrameHeader& header, const StageSet& closingStages)
     Shard& shard = found->second;
     const bool closes = closingStages[shard.stage];
     shard.sentMs = header.eventTimeMs;
-    const bool holds = holdsChanges(shard.stage);
+    const bool holds =
+        holdsChanges(rules_.stages[shard.stage], errors_.mayBeInError(shard.stage), progress_);
     shard.needsFrame = holds && !closes;
     if (!shard.needsFrame) shard.released = header.n;
     if (!holds) return;
@@ -281,7 +286,9 @@ void RoundCore::stamp(FrameHeader& header, const StageSet& closingStages)
 
 bool RoundCore::close()
 {
-    const auto lacksFrame = [this](ShardId id) { return needsFrame(id); };
+    const auto lacksFrame = [this](ShardId id) {
+        return shards_.at(id).lacksFrame(watermarks_, errors_);
+    };
     bool changed = false;
     for (std::size_t i = 0; i < stages_.size(); ++i) {
         Stage& stage = stages_[i];
@@ -301,7 +308,7 @@ bool RoundCore::close()
 bool RoundCore::isIdle() const
 {
     const bool mayStart = progress_.rounds.mayEndRound() && !isAlone_;
-    return !drain_.isActive() && oldestEnded() == started_
+    return !drain_.isActive() && oldestEnded(rules_, stages_, started_) == started_
            && (!mayStart || std::max(needed_, startedElsewhere_) <= started_);
 }
 
@@ -317,8 +324,8 @@ RoundCore::Standing RoundCore::standing() const
         for (const ShardId id : stage.shards)
             round.ends.push_back({id, std::min(shards_.at(id).sent, outputLimit(i, id))});
     }
-    return {needed_, oldestEnded(), !progress_.rounds.mayEndRound() && !pace_.hasStartedRound(),
-            std::move(rounds)};
+    return {needed_, oldestEnded(rules_, stages_, started_),
+            !progress_.rounds.mayEndRound() && !pace_.hasStartedRound(), std::move(rounds)};
 }
 
 RoundMark RoundCore::markOf(std::size_t stage) const

@@ -95,6 +95,10 @@ private:
         bool needsFrame = true;  // it is unknown, or may hold changes
         FrameNo released = 0;    // the newest frame that may have left rows in a queue, or failures
         bool withholds = false;  // its last round has ended in error
+
+        // To close its round.
+        bool lacksFrame(const WatermarkCore& watermarks, const OutputErrors& errors) const;
+        bool mayRelease(const RoundRules& rules, const WatermarkCore& watermarks) const;
     };
     // The last frames of a round that a stage has closed.
     struct Cut {
@@ -115,9 +119,6 @@ private:
         std::uint64_t closed() const { return ended + cuts.size(); }
     };
 
-    std::uint64_t oldestEnded() const;
-    bool needsFrame(ShardId id) const;
-    bool holdsChanges(std::size_t stage) const;
     bool mayClose(std::size_t stage) const;
     bool start(Instant now, bool inputIsOver);
     bool end(std::size_t index);

@@ -76,4 +76,16 @@ Result<RejectExplainer> rejectExplainerOf(const StreamSchema& schema)
     });
 }
 
+std::vector<std::string> changedJobSettings(const StreamSchema& stored, const StreamSchema& wanted)
+{
+    const auto before = sql::planOf(stored);
+    const auto now = sql::planOf(wanted);
+    std::vector<std::string> notes;
+    if (!before.ok() || !now.ok() || !*before || !*now) return notes;
+    if ((*before)->dialect != (*now)->dialect) notes.emplace_back("the dialect changes");
+    if ((*before)->onError != (*now)->onError)
+        notes.emplace_back("on_error or max-rejects changes which errors the job tolerates");
+    return notes;
+}
+
 }  // namespace foreshard

@@ -21,4 +21,7 @@ JobDescription describeJob(const sql::Plan& plan);
 using RejectExplainer = std::function<std::string(const RecordView& rejected, BytesView header)>;
 Result<RejectExplainer> rejectExplainerOf(const StreamSchema& schema);
 
+// For the user: the changed settings that affect every output, even if the statements are the same.
+std::vector<std::string> changedJobSettings(const StreamSchema& stored, const StreamSchema& wanted);
+
 }  // namespace foreshard

@@ -43,8 +43,8 @@ QuotientMarks emittedQuotients(const Stage& stage, const std::vector<QuotientMar
     const auto ofSide = [&](int side) {
         const auto input = std::ranges::find(stage.inputs, side, &StageInput::side);
         FS_CHECK(input != stage.inputs.end());
-        QuotientMarks marks =
-            quotientsAfter(input->fromSource ? QuotientMarks() : earlier[input->from], input->steps);
+        QuotientMarks marks = quotientsAfter(
+            input->fromSource ? QuotientMarks() : earlier[input->from], input->steps);
         marks.resize(input->columns.size());
         return marks;
     };
