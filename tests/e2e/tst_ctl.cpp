@@ -465,8 +465,8 @@ void CtlTest::buffered_behindTheNewestCheckpoint_isNothingWhenIdle()
         const bool covered = std::all_of(shards.begin(), shards.end(), [](const QJsonValue& one) {
             return one[u"last_checkpoint"][u"n"].toInt() == one[u"applied_n"].toInt();
         });
-        // The last line has no line end: while the file may grow, it stays open.
-        return covered && status()[u"source"][u"next_offset"].toInt() == stream.records - 1;
+        // The last line has no line end, so it is read once the file has been unchanged for 10 s.
+        return covered && status()[u"source"][u"next_offset"].toInt() == stream.records;
     }));
     QVERIFY(eventually([&] {
         shards = status()[u"shards"].toArray();
