@@ -49,6 +49,17 @@ class ViewsInError(CatalogTest):
         self.assertEqual(sorted(self.rows("TABLE totals")), [("a", 20), ("b", 8)])
         self.assertRegex(self.notices[-1], "totals has skipped 1 row")
 
+    def test_a_reader_learns_of_late_rows(self):
+        self.rows("""CREATE TABLE taps (at timestamptz, WATERMARK FOR at AS at);
+            CREATE MATERIALIZED VIEW hourly AS
+                SELECT count(*) FROM tumble(taps, at, interval '1 hour') GROUP BY window_start""")
+        self.rows("INSERT INTO taps VALUES ('2026-03-01 10:00Z'), ('2026-03-01 12:00Z')")
+        self.await_rows("TABLE hourly", [(1,)])
+        self.assertEqual(self.notices, [])
+        self.rows("INSERT INTO taps VALUES ('2026-03-01 10:30Z')")
+        self.wait_for(lambda: self.rows("TABLE hourly") == [(1,)] and self.notices)
+        self.assertIn("hourly has dropped 1 late row", self.notices[-1])
+
     def test_a_deployed_job_names_a_rejected_row_and_a_limit_stops_reading(self):
         path = self.folder / "sales.csv"
         table = f"CREATE TABLE sales (shop text, total int) WITH (path = '{path}');"

@@ -111,4 +111,13 @@ std::uint64_t toleratedRows(const Plan& plan, std::size_t stage,
     return rows;
 }
 
+std::uint64_t lateRowsBefore(const Plan& plan, std::size_t stage,
+                             std::span<const StageFigures> figures)
+{
+    std::uint64_t rows = 0;
+    for (const std::size_t i : upstreamOf(plan, stage).stages)
+        if (i < figures.size()) rows += figures[i].late;
+    return rows;
+}
+
 }  // namespace foreshard::sql

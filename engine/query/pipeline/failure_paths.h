@@ -30,5 +30,8 @@ Upstream upstreamOf(const Plan& plan, std::size_t stage);
 std::uint64_t toleratedRows(const Plan& plan, std::size_t stage,
                             std::span<const StageFigures> figures,
                             std::span<const std::uint64_t> rejected);
+// The rows that the stage, or one that feeds it, has dropped as late.
+std::uint64_t lateRowsBefore(const Plan& plan, std::size_t stage,
+                             std::span<const StageFigures> figures);
 
 }  // namespace foreshard::sql

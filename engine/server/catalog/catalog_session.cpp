@@ -107,13 +107,13 @@ public:
             });
     }
 
-    std::uint64_t skippedRows(const sql::Output& view) override
+    OmittedRows omittedRows(const sql::Output& view) override
     {
         const CatalogObject* const object = objectOf(*seen_.objects, view);
-        if (object == nullptr) return deployed_.skippedRows(view);
+        if (object == nullptr) return deployed_.omittedRows(view);
         const std::shared_ptr<JobViews> job =
             object->stream == 0 ? cluster_.viewsOf(object->job) : nullptr;
-        return job ? job->replicas().skippedRows(shapeOf(*object)) : 0;
+        return job ? job->replicas().omittedRows(shapeOf(*object)) : OmittedRows{};
     }
 
     Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) override

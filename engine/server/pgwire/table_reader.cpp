@@ -10,8 +10,12 @@ Result<sql::RowPages> TableReader::read(const TableOrigin& table, const Catalog&
 {
     hasRead_ = true;
     FS_TRY(sql::RowPages rows, rowsOf(table, catalog, keys));
-    if (const std::uint64_t skipped = table.isView ? store_.skippedRows(table.stored) : 0)
-        notices_.insert(sql::skippedRowsText("view " + table.name, skipped));
+    const auto [skipped, late] = table.isView ? store_.omittedRows(table.stored) : OmittedRows{};
+    if (skipped > 0) notices_.insert(sql::skippedRowsText("view " + table.name, skipped));
+    if (late > 0)
+        notices_.insert("view " + table.name + " has dropped " + std::to_string(late)
+                        + (late == 1 ? " late row" : " late rows")
+                        + ": the watermark had already passed");
     return rows;
 }
 

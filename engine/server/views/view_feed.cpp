@@ -10,6 +10,7 @@
 #include "engine/server/views/view_definitions.h"
 #include "engine/server/views/view_follower.h"
 #include "engine/server/views/view_messages.h"
+#include "engine/server/views/view_store.h"
 
 #include <deque>
 #include <set>
@@ -62,7 +63,7 @@ struct ReaderSession {
     ViewMessage next = {};  // without a body
     ViewFeed::Reply reply = {};
     Instant heardAt = {};
-    std::uint64_t skippedRows = 0;  // that the reader was last told
+    OmittedRows omitted = {};  // that the reader was last told
     std::optional<SharedBytes> unconfirmed = {};
     std::deque<std::pair<SharedBytes, bool>> pages = {};  // with ViewMessage::commits
     std::size_t bytes = 0;
@@ -73,7 +74,7 @@ struct ReaderSession {
         *this = {{ViewMessage::Kind::kRows, next.reader, SystemRandom().next() | 1U},
                  reply,
                  heardAt,
-                 skippedRows};
+                 omitted};
     }
 
     void push(const sql::RowPages& rows)
@@ -193,7 +194,7 @@ private:
         reader.next.reader = request.reader;
         reader.reply = reply;
         reader.heardAt = followed.askedAt = strand_.now();
-        tellSkippedRows(*view, followed, reader);
+        tellOmittedRows(*view, followed, reader);
         if (reader.answer(request)) return;
         reader.restart();
         if (followed.follower) return followed.follower->requestCopy();
@@ -209,15 +210,17 @@ private:
         expireReaders(view);
     }
 
-    void tellSkippedRows(const JobResult& view, const Followed& followed, ReaderSession& reader)
+    void tellOmittedRows(const JobResult& view, const Followed& followed, ReaderSession& reader)
     {
-        if (strand_.now() - countedAt_ > kCountsLast) countTolerated();
-        const std::uint64_t rows = followed.setAsideRows + tolerated_[&view];
-        if (std::exchange(reader.skippedRows, rows) == 0 && rows == 0) return;
-        reader.reply(encodeViewMessage({ViewMessage::Kind::kSkipped, reader.next.reader, 0, rows}));
+        if (strand_.now() - countedAt_ > kCountsLast) countOmitted();
+        OmittedRows rows = omitted_[&view];
+        rows.skipped += followed.setAsideRows;
+        if (std::exchange(reader.omitted, rows) == OmittedRows{} && rows == OmittedRows{}) return;
+        reader.reply(encodeViewMessage(
+            {ViewMessage::Kind::kOmitted, reader.next.reader, 0, rows.skipped, {}, rows.late}));
     }
 
-    void countTolerated()
+    void countOmitted()
     {
         countedAt_ = strand_.now();
         const ClusterSnapshot status = engine_->status();
@@ -227,7 +230,8 @@ private:
         std::ranges::transform(status.source.tables, std::back_inserter(rejected),
                                &TableSnapshot::rejected);
         for (const auto& [key, view] : views_)
-            tolerated_[view] = sql::toleratedRows(plan_, view->stage - 1, figures, rejected);
+            omitted_[view] = {sql::toleratedRows(plan_, view->stage - 1, figures, rejected),
+                              sql::lateRowsBefore(plan_, view->stage - 1, figures)};
     }
 
     // The reader repeats its request until it gets a reply.
@@ -240,8 +244,8 @@ private:
                 if (found == followed.readers.end()) return;
                 ReaderSession& reader = found->second;
                 if (reader.bytesMax == 0 || !reader.pages.empty()) return;
-                countTolerated();
-                tellSkippedRows(*view, followed, reader);
+                countOmitted();
+                tellOmittedRows(*view, followed, reader);
                 reader.reply(encodeViewMessage({request.kind,
                                                 request.reader,
                                                 reader.next.session,
@@ -266,7 +270,7 @@ private:
             return failReaders(followed, sql::errorOfOutput("it", update->health));
         followed.setAsideRows = update->health.skippedRows;
         for (auto& [id, reader] : followed.readers) {
-            tellSkippedRows(*view, followed, reader);
+            tellOmittedRows(*view, followed, reader);
             const bool isChange = update->kind == Kind::kChanges;
             if (update->kind == Kind::kLoaded) reader.restart();
             if (isChange && reader.bytes > reader.bytesMax) {
@@ -309,7 +313,7 @@ private:
     std::map<Bytes, const JobResult*> views_;  // by encodeView()
     Bytes definitions_;
     std::map<const JobResult*, Followed> followed_;
-    std::map<const JobResult*, std::uint64_t> tolerated_;  // see sql::toleratedRows()
+    std::map<const JobResult*, OmittedRows> omitted_;  // without those that are set aside
     Instant countedAt_;
     StrandThread strand_{"fs-view-feed"};
 };

@@ -78,7 +78,7 @@ std::optional<ViewMessage> decodeViewMessage(BytesView bytes)
         *number = takeVarint(reader);
     message.commits = takeVarint(reader) != 0;
     message.body = reader.rest();
-    if (!reader.ok() || message.kind > ViewMessage::Kind::kSkipped) return std::nullopt;
+    if (!reader.ok() || message.kind > ViewMessage::Kind::kOmitted) return std::nullopt;
     return message;
 }
 

@@ -14,7 +14,7 @@ struct ViewMessage {
         kIdle,
         kFailed,
         kSync,    // asks which reply has all that the engine has computed so far
-        kSkipped  // not asked for: `number` rows with an error were skipped
+        kOmitted  // not asked for: `number` rows with an error, and `bytesMax` late rows
     };
     Kind kind = Kind::kViews;
     std::uint64_t reader = 0;   // chosen by the sender of the request

@@ -85,7 +85,7 @@ struct ViewReplicas::Replica {
         Instant askedAt;
         Instant freshUntil;
         std::uint64_t synced = 0;  // the newest kSync whose rows have arrived
-        std::uint64_t skippedRows = 0;
+        OmittedRows omitted;
     };
 
     Bytes view;
@@ -207,14 +207,15 @@ Result<ViewChanges> ViewReplicas::subscribe(const sql::Output& view, std::size_t
     });
 }
 
-std::uint64_t ViewReplicas::skippedRows(const sql::Output& view)
+OmittedRows ViewReplicas::omittedRows(const sql::Output& view)
 {
     const Lock lock(mutex_);
     const auto found = replicas_.find(encodeView(view));
-    std::uint64_t rows = 0;
-    for (std::size_t i = 0; found != replicas_.end() && i < found->second->partitions.size(); ++i)
-        rows += found->second->partitions[i].skippedRows;
-    return rows;
+    OmittedRows all;
+    if (found == replicas_.end()) return all;
+    for (const Replica::Partition& one : found->second->partitions)
+        all = {all.skipped + one.omitted.skipped, all.late + one.omitted.late};
+    return all;
 }
 
 Status ViewReplicas::sync(const sql::Output& view, const MayWait& mayWait)
@@ -309,7 +310,7 @@ void ViewReplicas::take(std::uint32_t partition, ViewMessage message)
         return fail(*replica, sql::withState(static_cast<sql::SqlState>(message.number),
                                              {Errc::kUnavailable, message.body}));
     Replica::Partition& own = replica->partitions[partition];
-    if (message.kind == Kind::kSkipped) own.skippedRows = message.number;
+    if (message.kind == Kind::kOmitted) own.omitted = {message.number, message.bytesMax};
     if (message.kind == Kind::kRows && message.number == 0 && message.session != own.session) {
         own.received.clear();
         own.replaces = true;

@@ -34,7 +34,7 @@ public:
     Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
                                   const MayWait& mayWait) override;
     Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) override;
-    std::uint64_t skippedRows(const sql::Output& view) override;
+    OmittedRows omittedRows(const sql::Output& view) override;
     // Returns when the copy has all results that the job had computed before the call.
     Status sync(const sql::Output& view, const MayWait& mayWait);
     Diagnosis clusterDiagnosis() override

@@ -19,6 +19,14 @@ using ViewChanges = std::function<Result<sql::RowPages>(const MayWait&)>;
 // Gives the rows that a view had at one moment. Never blocks.
 using ViewSnapshot = std::function<sql::RowPages(const sql::WantedKeys&)>;
 
+// The input that a view lacks although it is not in error.
+struct OmittedRows {
+    std::uint64_t skipped = 0;  // with an error that is tolerated or set aside
+    std::uint64_t late = 0;
+
+    friend bool operator==(const OmittedRows&, const OmittedRows&) = default;
+};
+
 class ViewStore {
 public:
     virtual ~ViewStore() = default;
@@ -32,8 +40,8 @@ public:
     // The subscription fails with kBusy once more than `lagBytesMax` of changes wait.
     virtual Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
                                           const MayWait& mayWait) = 0;
-    // The rows with an error that the view has tolerated, as of its last read. Never blocks.
-    virtual std::uint64_t skippedRows(const sql::Output& /*view*/) { return 0; }
+    // As of the last read of the view. Never blocks.
+    virtual OmittedRows omittedRows(const sql::Output& /*view*/) { return {}; }
     // By partition.
     virtual Result<std::vector<ClusterSnapshot>> status(const MayWait& mayWait) = 0;
     // Of a cluster's catalog, as its leader sees them.
