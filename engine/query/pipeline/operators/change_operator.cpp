@@ -321,10 +321,10 @@ void BucketChanges::count()
     row.at = span.last;
     row.table = tableId_;
     row.cells = std::move(cells);
-    row.copies += change_.kind == ChangeKind::kDelete ? -1 : 1;
-    // A deletion does not say whether its NULL was NaN, so the other copies go first.
-    row.nonFinite = std::min(row.nonFinite + (failsOnNonFinite() ? 1 : 0),
-                             std::max<std::int64_t>(row.copies, 0));
+    const std::int64_t step = change_.kind == ChangeKind::kDelete ? -1 : 1;
+    row.copies += step;
+    if (failsOnNonFinite()) row.nonFinite += step;
+    row.nonFinite = std::max<std::int64_t>(std::min(row.nonFinite, row.copies), 0);
     if (row.copies == 0 && change_.partition != kNullCell) history_.cancelled.add(span);
     if (change_.kind != ChangeKind::kDelete || row.copies >= 0) return;
     ++work_.unmatched;

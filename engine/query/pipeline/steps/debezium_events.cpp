@@ -497,7 +497,7 @@ void DebeziumEvents::addRow(ChangeKind kind, const EventImage& image)
     for (std::size_t i = 0; i < image.size(); ++i) {
         if (deletes && hasKey() && std::ranges::count(table_.primaryKey, i) == 0)
             out_.columns[i].push_back(kNullText);
-        else if (!values_.append(i, image[i]) && !deletes)
+        else if (!values_.append(i, image[i]) && (!deletes || out_.marksDeletedNonFinite))
             ++added.nonFinite;
     }
 }

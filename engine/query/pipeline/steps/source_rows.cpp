@@ -129,6 +129,7 @@ struct SourceRows::Tables {
         std::shared_ptr<std::vector<std::atomic<bool>>> seen = {};
         bool hasRegistry = false;
         bool acceptsNonFinite = false;
+        bool failsOnErrors = false;
     };
 
     Status checkChanges(const ParsedBatch& block, const std::vector<TableTexts>& texts) const;
@@ -331,6 +332,7 @@ Result<SourceRows> SourceRows::make(const Plan& plan, const StreamSchema& schema
             && uri.connector->broker.value_or(BrokerTraits{}).dividedByRanges)
             table.options[kOffsetGapsOption] = kIgnoreOffsetGaps;
         table.acceptsNonFinite = plan.dialect == SqlDialect::kPostgres;
+        table.failsOnErrors = plan.failsOnErrors();
         table.hasRegistry = usesSchemaRegistry(sourceText(schema, i));
         FS_TRY(table.dialect, dialectOf(schema, i));
         FS_TRY(table.cells, CellReader::of(table.dialect, readsTextsAsInsert(plan, schema, i)));
@@ -360,6 +362,7 @@ std::vector<RowBatch> SourceRows::read(ParsedBatch& block, Status* badChange,
     std::vector<RowBatch> batches;
     for (std::size_t i = 0; i < texts.size(); ++i) {
         const Tables::Table& table = tables_->all[i];
+        texts[i].marksDeletedNonFinite = table.failsOnErrors;
         RowBatch& rows = batches.emplace_back(table.read(block, texts[i]));
         if (table.rules && table.rules->buckets > 0)
             addChangeColumns(table, *table.rules, texts[i], rows);

@@ -25,6 +25,8 @@ struct TableTexts {
     bool hasOwnTable = false;
     bool hasOtherTable = false;
     std::size_t nonFinite = 0;  // numbers that have become NULL, except those in `changes`
+    // Set before reading, in a job that fails on errors: a deletion also counts such numbers.
+    bool marksDeletedNonFinite = false;
 
     // The stage checks a message key itself, because only the stage knows whether it is needed.
     void rejectValue(std::size_t row, RejectReason reason, std::string detail)
