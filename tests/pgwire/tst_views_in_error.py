@@ -88,8 +88,16 @@ class ViewsInError(CatalogTest):
         self.call("deploy", "job.sql", code=None)
         self.wait_for(lambda: "is failing" in self.call("status", code=None).stdout)
         self.rows("SET statement_timeout = '50s'")
-        for query in "TABLE broken", "TABLE foreshard.freshness":
-            self.assertIn("cannot apply the change", self.await_failure(query))
+
+        def names_the_cause(query):
+            self.notices.clear()
+            with self.assertRaises(psycopg.Error) as failed:
+                self.rows(query)
+            self.assertNotEqual(failed.exception.sqlstate, "57014")
+            # The view is unknown unless a worker has lived long enough to list it.
+            return "cannot apply the change" in f"{failed.exception} {self.notices}"
+        self.wait_for(lambda: names_the_cause("TABLE broken"))
+        self.wait_for(lambda: names_the_cause("TABLE foreshard.freshness"))
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@
 #include "engine/connectors/format/source_uri.h"
 #include "engine/common/model/job/job.h"
 #include "engine/common/wire/codec.h"
+#include "engine/query/pipeline/table/describe_job.h"
 #include "engine/storage/journal/clean_seal.h"
 
 #include <filesystem>
@@ -76,10 +77,12 @@ constexpr char kAdoptAdvice[] =
 
 Error pipelineDifference(const StreamSchema& stored, const StreamSchema& wanted, bool moved)
 {
+    std::string settings;
+    for (const std::string& change : changedJobSettings(stored, wanted))
+        settings += change + ": ";
     if (!moved && sourcesOf(stored) == sourcesOf(wanted))
-        return Error{Errc::kInvalid,
-                     " was created with a different query or table definition: its state does not "
-                     "fit this one"}
+        return Error{Errc::kInvalid, " was created with a different query or table definition: "
+                                         + settings + "its state does not fit this one"}
             .withAdvice(
                 "add --reprocess to rebuild the state from the stored rows, which deletes and "
                 "rewrites the rows of the sinks, or use another --data; "

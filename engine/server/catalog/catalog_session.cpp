@@ -218,7 +218,9 @@ private:
         });
         skipsDeployed_ = !views.ok();
         if (views.ok()) return views;
-        notices_.insert("the deployed job has not started, so its views may be missing");
+        const Error& error = views.error();
+        notices_.insert("the deployed job has not started, so its views may be missing"
+                        + (error.code == Errc::kTimeout ? "" : ": " + error.message));
         return seen_.deployed ? seen_.deployed : kNoViews;
     }
 
