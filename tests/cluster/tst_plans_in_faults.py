@@ -39,7 +39,8 @@ class PlansInFaults(PartitionedTest):
         self.wait_for(lambda: "failing" in self.machines[0].ctl("partitions").stdout)
 
         self.job(5)
-        self.assertEqual(self.plan("deploy", self.folder / "job.sql")["method"], "edit")
+        planned = self.machines[0].deploy(self.folder / "job.sql", "--json", "--dry-run")
+        self.assertEqual(json.loads(planned.stdout)["method"], "edit")
 
     def test_a_savepoint_is_not_offered_after_its_next_input_has_expired(self):
         self.begin("edge")
