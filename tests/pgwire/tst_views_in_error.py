@@ -35,6 +35,7 @@ class ViewsInError(CatalogTest):
             self.wait_for(lambda: "$5" in (self.jobs()["totals"].problem or ""))
             self.rows(correction + " WHERE id = 3")
             self.assertEqual(sorted(self.rows("TABLE totals")), right)
+            self.assertNotIn("is in error", "".join(self.notices))
 
         self.notices.clear()
         self.assertEqual(sorted(self.rows("TABLE lenient")), right)

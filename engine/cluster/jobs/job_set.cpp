@@ -12,6 +12,31 @@
 namespace foreshard {
 namespace {
 
+// The fields of an entry are fixed, so CatalogEntry::isInError follows the news, as a list of
+// generations. The previous release ignores that list, and does not send it.
+struct NewsWithErrors {
+    CatalogNews news = {};
+    std::vector<std::uint64_t> inError = {};
+};
+auto fieldsOf(NewsWithErrors& v) { return std::tie(v.news, v.inError); }
+
+Bytes encodeCatalogNews(CatalogNews news)
+{
+    NewsWithErrors all{std::move(news)};
+    for (const CatalogEntry& job : all.news.jobs)
+        if (job.isInError) all.inError.push_back(job.generation);
+    return encodeFields(std::move(all));
+}
+
+Result<CatalogNews> decodeCatalogNews(BytesView bytes)
+{
+    Result<NewsWithErrors> all = decodeFields<NewsWithErrors>(bytes);
+    if (!all.ok()) return decodeFields<CatalogNews>(bytes);
+    for (CatalogEntry& job : all->news.jobs)
+        job.isInError = std::ranges::contains(all->inError, job.generation);
+    return std::move(all->news);
+}
+
 constexpr Nanos kAskForCatalogEvery = 1s;
 constexpr Nanos kAskForFirstCatalogEvery = 200ms;
 constexpr Nanos kListJobsEvery = 1s;
@@ -201,7 +226,7 @@ private:
         std::ranges::copy_if(entries_, std::back_inserter(news.jobs), &CatalogEntry::hasJob);
         if (deployed_) news.jobs.push_back(*deployed_);
         if (news.listing != 0 || !news.catalog.empty() || !news.jobs.empty())
-            port_.services.send(from, kCatalogService, encodeFields(std::move(news)));
+            port_.services.send(from, kCatalogService, encodeCatalogNews(std::move(news)));
         if (!order->draft.empty() && sender->is(MachineRole::kControl))
             keeper_->offer(std::move(order->draft),
                            [this, actor = printable(order->actor)] { announce(actor); });
@@ -301,7 +326,7 @@ const Machine* JobSet::senderOf(const ServicePeer& from)
 
 void JobSet::takeNews(const ServicePeer& from, const SharedBytes& bytes)
 {
-    Result<CatalogNews> news = decodeFields<CatalogNews>(bytes);
+    Result<CatalogNews> news = decodeCatalogNews(bytes);
     const Machine* const sender = senderOf(from);
     if (!news.ok() || sender == nullptr || !sender->is(MachineRole::kControl)) return;
     if (!news->catalog.empty()) adopt(news->catalog);
