@@ -175,6 +175,14 @@ class FailedValues(FailedRowsTest):
         self.put((0, "a", "x"))
         self.assertIn("division by zero", self.finish(*job, code=1).stderr)
 
+    def test_try_cast_of_an_invalid_constant_is_null(self):
+        self.append("sales.csv", "shop,total", "north,20")
+        self.call("run", "--data", "constant", "--until-end", "--query", SALES + """
+            SELECT shop, try_cast('x' AS int) AS a, try_cast('x'::text AS date) AS b,
+                try_cast('7' AS int) AS c FROM sales""")
+        self.assertEqual(self.call("results", "--data", "constant").stdout,
+                         "shop,a,b,c\nnorth,,,7\n")
+
     def test_nan_in_a_database_table_is_an_error_until_its_row_changes(self):
         def row(key, level):
             return {"id": key, "level": level}

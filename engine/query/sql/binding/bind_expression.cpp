@@ -195,6 +195,10 @@ Result<Scalar> ExpressionBinder::bindNode(const Syntax& node)
     if (type == "TypeCast") {
         FS_TRY(Scalar value, bind(node["arg"]));
         Result<Scalar> cast = bindConversion(catalog_, value, node["typeName"]);
+        // A constant is converted while the query is planned.
+        if (!cast.ok() && node.text == kTryCall && value.kind == Scalar::Kind::kLiteral
+            && value.type.isString())
+            return bindConversion(catalog_, Scalar{}, node["typeName"]);
         if (cast.ok() && node.text == kTryCall && catalog_.onError != OnError::kSkip
             && cast->kind == Scalar::Kind::kCall)
             return Scalar{Scalar::Kind::kCall, cast->type, kNullCell, node.text, {*cast}};
