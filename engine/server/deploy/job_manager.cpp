@@ -470,7 +470,9 @@ std::unique_ptr<CoordinatorService> makeNoJobGate(const CoordinatorPort& port)
 Error noJobYet()
 {
     return Error{Errc::kNotFound, "the cluster has no job yet"}.withAdvice(
-        "deploy one in the console, or with `foreshard deploy`");
+        "deploy one in the console, or with `foreshard deploy`; for a view or sink that was "
+        "created "
+        "in psql, query it there, or use `foreshard ctl --job NAME`");
 }
 
 }  // namespace foreshard
