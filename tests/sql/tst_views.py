@@ -56,7 +56,8 @@ class Views(ProgramTest):
                          '"day":"2026-03-02","ts":"2026-03-02T10:00:00.*Z","paid":true}')
         self.assertIn("price", self.refusal("results", "--where", "prise > 1"))
         self.assertIn("zero", self.refusal("results", "--where", "1 / (id + 5) = 1"))
-        self.assertIn("one row", self.refusal("results", "--where", "paid GROUP BY id"))
+        for rest in "GROUP BY id", "ORDER BY id DESC", "LIMIT 1":
+            self.assertIn("one row", self.refusal("results", "--where", "paid " + rest))
 
     def test_a_condition_has_the_dialect_of_its_job(self):
         self.append("t.csv", "n,Region", "1,North", "2,South")

@@ -61,7 +61,7 @@ Result<sql::Plan> planOfCondition(const ResultTable& table, const std::string& c
     const std::vector<sql::Stage>& stages = query.plan.stages;
     if (statements.size() != 1 || stages.size() != 1 || stages[0].inputs.size() != 1
         || !std::holds_alternative<sql::PassOperator>(stages[0].operation) || query.offset != 0
-        || query.limit != sql::QueryPlan().limit)
+        || query.limit != sql::QueryPlan().limit || !query.plan.outputs.front().order.empty())
         return Error{Errc::kInvalid, "this is not a condition on one row: put the query in a view"};
     return std::move(query.plan);
 }
