@@ -90,15 +90,16 @@ class ViewsInError(CatalogTest):
         self.wait_for(lambda: "is failing" in self.call("status", code=None).stdout)
         self.rows("SET statement_timeout = '50s'")
 
-        def names_the_cause(query):
+        def outcome(query):
             self.notices.clear()
-            with self.assertRaises(psycopg.Error) as failed:
-                self.rows(query)
-            self.assertNotEqual(failed.exception.sqlstate, "57014")
-            # The view is unknown unless a worker has lived long enough to list it.
-            return "cannot apply the change" in f"{failed.exception} {self.notices}"
-        self.wait_for(lambda: names_the_cause("TABLE broken"))
-        self.wait_for(lambda: names_the_cause("TABLE foreshard.freshness"))
+            try:
+                return self.rows(query)
+            except psycopg.Error as error:
+                self.assertNotEqual(error.sqlstate, "57014")
+                return "cannot apply the change" in f"{error} {self.notices}"
+        # A restarted worker may answer before it fails again, and the view then stays loaded.
+        self.wait_for(lambda: outcome("TABLE broken") in (True, []))
+        self.wait_for(lambda: outcome("TABLE foreshard.freshness") is True)
 
 
 if __name__ == "__main__":
