@@ -91,14 +91,15 @@ class ViewsInError(CatalogTest):
         self.rows("SET statement_timeout = '50s'")
 
         def outcome(query):
-            self.notices.clear()
             try:
                 return self.rows(query)
+            except psycopg.errors.UndefinedTable:
+                return "unknown"
             except psycopg.Error as error:
                 self.assertNotEqual(error.sqlstate, "57014")
-                return "cannot apply the change" in f"{error} {self.notices}"
-        # A restarted worker may answer before it fails again, and the view then stays loaded.
-        self.wait_for(lambda: outcome("TABLE broken") in (True, []))
+                return "cannot apply the change" in str(error)
+        # Before a worker fails again, it may have listed the view, or even loaded it.
+        self.wait_for(lambda: outcome("TABLE broken") in ("unknown", True, []))
         self.wait_for(lambda: outcome("TABLE foreshard.freshness") is True)
 
 
