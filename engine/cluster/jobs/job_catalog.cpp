@@ -257,7 +257,7 @@ Roster rosterOfJob(Roster cluster, const CatalogJob& job)
     cluster.runStream = job.sinkStream;
     cluster.runSchema.clear();
     cluster.change = {};
-    cluster.localAck = cluster.runMigrated = cluster.awaitsJob = false;
+    cluster.localAck = cluster.runMigrated = cluster.awaitsJob = cluster.plainFirstSink = false;
     return cluster;
 }
 

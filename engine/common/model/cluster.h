@@ -102,6 +102,8 @@ struct Roster {
     GenerationChange change = {};
     bool awaitsJob = false;  // the settings have no job yet, so no partition runs
     std::vector<ClientInvitation> clients = {};  // from data format 4 on
+    // The files and subjects of partition 0 have no suffix. From data format 6 on.
+    bool plainFirstSink = false;
     friend bool operator==(const Roster&, const Roster&) = default;
 };
 

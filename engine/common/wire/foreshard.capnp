@@ -1867,6 +1867,7 @@ struct Roster $message {
   change @17 :GenerationChange;
   awaitsJob @18 :Bool;
   clients @19 :List(ClientInvitation);
+  plainFirstSink @20 :Bool;
 }
 
 struct NodeLife {
