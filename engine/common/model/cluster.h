@@ -104,6 +104,8 @@ struct Roster {
     std::vector<ClientInvitation> clients = {};  // from data format 4 on
     // The files and subjects of partition 0 have no suffix. From data format 6 on.
     bool plainFirstSink = false;
+    // The machine that runs `replica` as its private broker; empty: none. From data format 6 on.
+    std::string brokerMachine = {};
     friend bool operator==(const Roster&, const Roster&) = default;
 };
 

@@ -1868,6 +1868,7 @@ struct Roster $message {
   awaitsJob @18 :Bool;
   clients @19 :List(ClientInvitation);
   plainFirstSink @20 :Bool;
+  brokerMachine @21 :Text;
 }
 
 struct NodeLife {
