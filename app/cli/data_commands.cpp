@@ -172,7 +172,7 @@ int results(const ResultFlags& flags)
     // The rows of one key are selected afterwards, so that an unknown key can be reported.
     if (!query.key) std::swap(query.rows, rows);
     const auto folders = foldersToRead(
-        data, partition, query.asOf ? Reading::kRecords : Reading::kState, !query.asOf);
+        data, partition, query.asOf ? Reading::kRecords : Reading::kState, !query.asOf, origin.job);
     // The machines have the job's environment variables and files, which this process may lack.
     if (!folders.ok() && folders.error().code == Errc::kInvalid && !partition && !query.asOf
         && isRunningCluster(data))
@@ -304,9 +304,9 @@ Result<VerifyReport> verifyAll(const std::vector<PartitionCopy>& folders, const 
     return all;
 }
 
-int verify(const std::string& data, PartitionChoice partition, bool json)
+int verify(const std::string& data, const std::string& job, PartitionChoice partition, bool json)
 {
-    const auto folders = foldersToRead(data, partition, Reading::kRecords, true);
+    const auto folders = foldersToRead(data, partition, Reading::kRecords, true, job);
     if (!folders.ok()) return reportError(folders.error());
     ProgressLine progress("verify", "bytes", errorScreen());
     Result<VerifyReport> report = verifyAll(*folders, progress.watch());
@@ -399,7 +399,7 @@ int verifyProof(const std::string& path, const std::string& data, const std::str
 void addVerify(CLI::App& app, int& exitCode)
 {
     struct Flags {
-        std::string data, proof, stream;
+        std::string data, job, proof, stream;
         PartitionChoice partition;
         bool json = false;
     };
@@ -411,6 +411,7 @@ void addVerify(CLI::App& app, int& exitCode)
               "check against this proof from `rebuild` instead");
     addOption(*command, "--stream FILE", flags->stream,
               "with --proof: check this rebuilt file, not a data directory");
+    addJobOption(*command, flags->job);
     addPartitionOption(*command, flags->partition);
     command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, &exitCode] {
@@ -421,9 +422,9 @@ void addVerify(CLI::App& app, int& exitCode)
                                          "verify: nothing to check: specify --data DIR, or --proof "
                                          "FILE with --data DIR or --stream FILE"});
         } else if (flags->proof.empty()) {
-            exitCode = verify(flags->data, flags->partition, flags->json);
-        } else if (flags->partition) {
-            const auto folders = foldersToRead(flags->data, flags->partition, Reading::kRecords);
+            exitCode = verify(flags->data, flags->job, flags->partition, flags->json);
+        } else if (flags->partition || !flags->job.empty()) {
+            const auto folders = foldersToRead(flags->data, flags->partition, Reading::kRecords, false, flags->job);
             exitCode = folders.ok()
                            ? verifyProof(flags->proof, folders->front().path, {}, flags->json)
                            : reportError(folders.error());
@@ -440,6 +441,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
     struct Flags {
         ResultFlags results;
         std::string data;
+        std::string job;
         std::string proof;
         std::string source;
         PartitionChoice partition;
@@ -467,6 +469,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
     addOption(*command, "--limit N", flags->results.rows.limit, "the first N rows only");
     command->add_flag("--open-windows", flags->results.query.withOpenWindows,
                       "in a view, also show the windows that are still open");
+    addJobOption(*command, flags->results.origin.job);
     addPartitionOption(*command, flags->results.partition);
     command->add_flag("--escape-formulas", flags->results.escapeFormulas,
                       "in redirected CSV, put ' before text that a spreadsheet would run (the "
@@ -476,6 +479,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
     command = app.add_subcommand("rebuild",
                                  "write the original stream, byte for byte, to standard output");
     addOption(*command, "--data DIR", flags->data, "data directory")->required();
+    addJobOption(*command, flags->job);
     addPartitionOption(*command, flags->partition);
     addOption(*command, "--from OFFSET", flags->from, "first offset");
     addOption(*command, "--to OFFSET", flags->to, "one past the last offset");
@@ -485,7 +489,7 @@ void addDataCommands(CLI::App& app, int& exitCode)
               "rebuild only this source, as its original file")
         ->excludes("--proof");
     command->callback([flags, &exitCode] {
-        const auto folders = foldersToRead(flags->data, flags->partition, Reading::kRecords);
+        const auto folders = foldersToRead(flags->data, flags->partition, Reading::kRecords, false, flags->job);
         exitCode = folders.ok() ? rebuild(folders->front().path, flags->from, flags->to,
                                           flags->proof, flags->source)
                                 : reportError(folders.error());

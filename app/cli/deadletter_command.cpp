@@ -49,6 +49,7 @@ Json letterJson(const DeadLetter& letter)
 
 struct Flags {
     std::string data;
+    std::string job;
     PartitionChoice partition;
     bool json = false;
 };
@@ -56,7 +57,7 @@ struct Flags {
 Result<std::string> listing(const Flags& flags)
 {
     FS_TRY(const std::string data, dataOrDefaultCluster(flags.data, "deadletter"));
-    FS_TRY(const auto folders, foldersToRead(data, flags.partition, Reading::kState, true));
+    FS_TRY(const auto folders, foldersToRead(data, flags.partition, Reading::kState, true, flags.job));
     PosixDisk disk;
     Json all = Json::array();
     std::string text;
@@ -88,6 +89,7 @@ void addDeadletterCommand(CLI::App& app, int& exitCode)
     addOption(*command, "--data DIR", flags->data, kAnyDirectoryHelp);
     command->add_flag("--json", flags->json,
                       "print one JSON document, including the records' bytes");
+    addJobOption(*command, flags->job);
     addPartitionOption(*command, flags->partition);
     command->callback([flags, &exitCode] {
         const Result<std::string> text = listing(*flags);

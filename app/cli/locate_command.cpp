@@ -42,7 +42,8 @@ Result<CommandReply> locateAt(const Origin& origin, PartitionChoice partition, L
         return askOrigin(origin, std::move(what), kNoPartition);
     }
     FS_TRY(const std::string data, directoryOf(origin));
-    FS_TRY(const auto folders, foldersToRead(data, partition, Reading::kRecords, what.byKey));
+    FS_TRY(const auto folders,
+           foldersToRead(data, partition, Reading::kRecords, what.byKey, origin.job));
     ProgressLine progress("locate", "bytes", errorScreen());
     Result<CommandReply> reply = locateIn(folders, what, progress.watch());
     progress.clear();
@@ -76,6 +77,7 @@ void addLocate(CLI::App& app, int& exitCode)
         addOption(*command, "--offset OFFSET", flags->what.offset, "record at this offset");
     CLI::Option* key = addOption(*command, "--key K", flags->what.key, "records of this key");
     offset->excludes(key);
+    addJobOption(*command, flags->origin.job);
     addPartitionOption(*command, flags->partition);
     command->add_flag("--json", flags->json, "print one JSON document");
     command->callback([flags, offset, key, &exitCode] {

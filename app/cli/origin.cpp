@@ -111,7 +111,11 @@ Result<Message> askOrigin(const Origin& origin, const Command& command)
 
 Result<CommandReply> askOrigin(const Origin& origin, CommandBody body, std::uint32_t partition)
 {
-    const Command command{.id = 1, .actor = "ctl", .body = std::move(body), .partition = partition};
+    const Command command{.id = 1,
+                          .actor = "ctl",
+                          .body = std::move(body),
+                          .partition = partition,
+                          .job = origin.job};
     FS_TRY(Message answer, askOrigin(origin, command));
     CommandReply& reply = std::get<CommandReply>(answer);
     if (!reply.ok) return reply.error();

@@ -28,6 +28,7 @@ struct Origin {
     std::string endpoint;
     WireSecurity security;
     std::string command;  // for messages
+    std::string job;      // of a command that is only a body; empty: the deployed job
 };
 
 // --data, --connect and --keys.

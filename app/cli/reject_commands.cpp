@@ -27,6 +27,7 @@ struct Flags {
     std::uint64_t limit = UINT64_MAX;
     bool json = false;
     bool late = false;
+    std::string job;
     PartitionChoice partition;
 };
 
@@ -228,7 +229,7 @@ private:
 Status list(const Flags& flags)
 {
     FS_TRY(const std::string data, dataOrDefaultCluster(flags.words.changes.data, "rejects"));
-    FS_TRY(const auto folders, foldersToRead(data, flags.partition, Reading::kRecords, true));
+    FS_TRY(const auto folders, foldersToRead(data, flags.partition, Reading::kRecords, true, flags.job));
     return Listing(flags).printAll(folders);
 }
 
@@ -274,6 +275,7 @@ void addRejectCommands(CLI::App& app, int& exitCode)
     CLI::App& rejects = *app.add_subcommand(
         "rejects", "list the rejected rows with their position, reason and text");
     Flags& listed = *addCommon(rejects, list, exitCode);
+    addJobOption(rejects, listed.job);
     addPartitionOption(rejects, listed.partition);
     addOption(rejects, "--limit N", listed.limit, "maximum number to list; all are counted");
     rejects

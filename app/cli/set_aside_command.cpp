@@ -110,13 +110,17 @@ Result<Stages> setAsideInEngine(const SetAsideFlags& flags)
     for (const CatalogEntry& entry : cluster.catalog)
         if (entry.hasJob() && (flags.output.empty() || entry.name == flags.output))
             jobs.emplace_back(flags.origin, entry.name, "");
+        else if (entry.hasJob() && flags.output.starts_with(entry.name + '.'))
+            jobs.emplace_back(flags.origin, entry.name, flags.output.substr(entry.name.size() + 1));
     for (RunningJob& job : jobs)
         FS_TRY_STATUS(job.request());
     Stages all;
     for (const RunningJob& job : jobs) {
         FS_TRY(Stages own, job.await());
+        const bool hasSeveral = own.size() > 1 || flags.output.size() > job.name().size();
         for (StageSnapshot& output : own)
-            if (!job.name().empty()) output.output = job.name();
+            if (!job.name().empty())
+                output.output = job.name() + (hasSeveral ? '.' + output.output : "");
         all.append_range(own);
     }
     return all;

@@ -320,7 +320,7 @@ const FolderTable kServer = {
      {"server/forecast", "server/provision", "server/machine", "server/host", "server/monitor",
       "server/partition/connectors", "server/partition/undivided", "server/conversion",
       "server/deploy", "server/views", "server/pgwire", "server/alerts", "server/catalog",
-      "server/config"}},
+      "server/config", "server/sql"}},
     {"server/partition/connectors", {"server/partition", "server/machine", "server/host"}},
     {"server/partition/undivided",
      {"server/conversion", "server/partition", "server/machine", "server/host"}},

@@ -25,7 +25,8 @@ QString kindTextOf(const CatalogEntry& entry)
         {"schema", QObject::tr("Schema")}, {"table", QObject::tr("Table")},
         {"view", QObject::tr("View")},     {"materialized view", QObject::tr("Materialized view")},
         {"sink", QObject::tr("Sink")},     {"function", QObject::tr("Function")},
-        {"secret", QObject::tr("Secret")}, {"reprocessing", QObject::tr("Reprocessing")}};
+        {"secret", QObject::tr("Secret")}, {"reprocessing", QObject::tr("Reprocessing")},
+        {"job", QObject::tr("Job")}};
     return texts.contains(entry.kind) ? texts.at(entry.kind) : engineText(entry.kind);
 }
 
@@ -34,6 +35,7 @@ QString healthTextOf(const CatalogEntry& entry)
     if (!entry.hasJob()) return {};
     if (entry.state == "failing") return QObject::tr("Failing");
     if (!entry.runs()) return QObject::tr("Starting");
+    if (entry.isInError) return QObject::tr("In error");
     return entry.problem.empty() ? QObject::tr("Running") : QObject::tr("Waiting");
 }
 

@@ -127,12 +127,14 @@ std::string catalogAdvice(const DataDirectory& backup)
 
 Result<CommandReply> askLeaderThrough(const MachineFolder& folder, const Command& command)
 {
-    FS_TRY(const auto holder, lockHolder(DataDirectory(folder.path).lock()));
+    FS_TRY(const auto holder, lockHolder(DataDirectory(folder.home()).lock()));
     if (!holder)
         return Error{Errc::kNotFound, "this machine is not running"}.withAdvice(
-            "start `foreshard serve --data " + folder.path
+            "start `foreshard serve --data " + folder.home()
             + "`, or `foreshard start` for a local cluster");
-    FS_TRY(const Message answer, askEngine(folder.localEndpoint(), {}, command));
+    Command addressed = command;
+    addressed.job = folder.jobAddress();
+    FS_TRY(const Message answer, askEngine(folder.localEndpoint(), {}, addressed));
     const auto* const reply = std::get_if<CommandReply>(&answer);
     if (reply == nullptr) return Error{Errc::kUnavailable, "the leader did not reply: try again"};
     if (!reply->ok) return reply->error();

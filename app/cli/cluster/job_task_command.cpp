@@ -3,6 +3,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/run/run_settings.h"
 #include "app/settings/add_option.h"
+#include "engine/cluster/membership/generation_change.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/env/real/files/private_file.h"
@@ -53,10 +54,11 @@ Result<std::string> backUpForClient(const JobDeployment& job)
     FS_TRY(ClusterBackup request, savepointRequest(job));
     std::string time = isoMoment(StrandThread("fs-clock").wallNow());
     std::erase(time, ':');
-    const std::string parent = DataDirectory(job.folder.path).at("backups");
+    const std::string parent = DataDirectory(job.folder.home()).at("backups");
     request.to = parent + '/' + time + "-v" + std::to_string(job.request.version);
+    if (job.here.roster.job != 0) request.to += '-' + generationName(job.here.roster.job);
     PosixDisk disk;
-    disk.keepPrivate(job.folder.path);
+    disk.keepPrivate(job.folder.home());
     FS_TRY_STATUS(disk.createDirectories(parent));
     FS_TRY_STATUS(removeInterruptedBackups(parent));
     FS_TRY_STATUS(backUpCluster(request));
@@ -103,11 +105,12 @@ void exitAfterMachine(pid_t serve, Nanos grace)
     ::_exit(1);
 }
 
-Result<JobReport> runJobTask(const TaskFolder& folder)
+Result<JobReport> runJobTask(const TaskFolder& folder, const std::string& jobData)
 {
     std::mutex reporting;
     JobDeployment job;
     job.folder = {folder.machineData};
+    if (!jobData.empty()) job.folder = {jobData, folder.machineData};
     const pid_t serve = ::getppid();
     FS_TRY(job.request, folder.takeRequest());
     const JobAction action = job.request.command.action;
@@ -154,8 +157,10 @@ void addJobTaskCommand(CLI::App& cluster, int& exitCode)
     addOption(command, "--data DIR", folder->machineData, "data directory of this machine")
         ->required();
     addOption(command, "--id N", folder->task, "number of the task")->required();
-    command.callback([folder, &exitCode] {
-        const Result<JobReport> report = runJobTask(*folder);
+    const auto jobData = std::make_shared<std::string>();
+    addOption(command, "--job-data DIR", *jobData, "folder of the task's job");
+    command.callback([folder, jobData, &exitCode] {
+        const Result<JobReport> report = runJobTask(*folder, *jobData);
         const Status written =
             folder->write(report.ok() ? *report : reportOfFailure(folder->task, report.error()));
         const Status outcome = report.ok() ? written : report.error();

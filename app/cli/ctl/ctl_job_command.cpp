@@ -5,8 +5,11 @@
 #include "app/cli/ctl/ctl_flags.h"
 #include "app/settings/add_option.h"
 #include "engine/common/model/job/event_time.h"
+#include "engine/common/model/job/sql_lexer.h"
 #include "engine/common/model/scaling/job_reports.h"
+#include "engine/common/model/scaling/statement_result.h"
 #include "engine/server/host/pipeline_options.h"
+#include "engine/server/local_cluster/readiness.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -17,6 +20,7 @@ namespace {
 
 constexpr Nanos kAskForTaskEvery = 200ms;
 constexpr Nanos kClusterReturnsWithin = 120s;
+constexpr Nanos kNewJobRunsWithin = 60s;
 
 struct CtlJobFlags {
     ManageJobCommand command;
@@ -30,16 +34,10 @@ std::string jobDocument(const nlohmann::ordered_json& json)
     return json.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
 }
 
-Result<JobSnapshot> askJobStatus(const CtlConnection& ctl, bool acceptsCatalogJob = false)
+Result<JobSnapshot> askJobStatus(const CtlConnection& ctl)
 {
     FS_TRY(const Message answer, ctl.ask({.body = StatusCommand{}}));
     const auto* const status = std::get_if<ClusterSnapshot>(&answer);
-    if (status != nullptr && !status->jobName.empty()) {
-        if (acceptsCatalogJob) return status->job;
-        return Error{Errc::kUnsupported, "job: statements change a job of the catalog"}.withAdvice(
-            "use CREATE OR REPLACE or DROP, or omit --job for the deployed job; SHOW VERSIONS has "
-            "the statements for a rollback");
-    }
     if (status != nullptr && status->job.phase != JobPhase::kUnmanaged) return status->job;
     return Error{Errc::kUnsupported, "job: this is one process, not a cluster"}.withAdvice(
         "change the job with `foreshard run`");
@@ -69,7 +67,7 @@ Result<CommandReply> askAboutJob(const CtlConnection& ctl, CommandBody body, boo
 
 Result<std::string> listJobVersions(const CtlConnection& ctl)
 {
-    FS_TRY_STATUS(askJobStatus(ctl, true));
+    FS_TRY_STATUS(askJobStatus(ctl));
     FS_TRY(const CommandReply reply, askAboutJob(ctl, JobVersionsCommand{}, false));
     FS_TRY(const JobVersions versions, decodeFields<JobVersions>(reply.job));
     std::string text = versions.empty() && ctl.job.empty() ? "the cluster has no job yet\n" : "";
@@ -113,6 +111,20 @@ std::string jobPlanLine(const JobChangePlan& plan)
     return nameOf(plan.method) + notes;
 }
 
+std::string planOutput(const CtlConnection& ctl, const JobChangePlan& plan)
+{
+    if (!ctl.json) return jobPlanLine(plan) + '\n';
+    return jobDocument({{"method", nameOf(plan.method)},
+                        {"discards", plan.discards},
+                        {"partial", plan.isPartial},
+                        {"notes", plan.notes}});
+}
+
+std::string outcomeOutput(const CtlConnection& ctl, const std::string& text)
+{
+    return ctl.json ? jobDocument({{"ok", true}, {"message", text}}) : text + '\n';
+}
+
 // Empty if the flags permit the plan.
 std::string missingConfirmation(const JobChangePlan& plan, const CtlJobFlags& flags)
 {
@@ -145,6 +157,49 @@ Result<std::string> awaitJobTask(const CtlConnection& ctl, std::uint64_t id)
     }
 }
 
+Status runStatements(const CtlConnection& ctl, const std::string& sql)
+{
+    ManageJobCommand command{JobAction::kRunStatements};
+    for (const auto began = std::chrono::steady_clock::now();; restDuringTask(began)) {
+        FS_TRY(const CommandReply reply,
+               askAboutJob({ctl.origin, ctl.json, ctl.dryRun, {}}, command, false));
+        FS_TRY(const StatementResult result, decodeFields<StatementResult>(reply.job));
+        if (std::exchange(command.task, command.task == 0 ? result.ticket : command.task) == 0)
+            command.sql = sql;
+        if (!result.isDone) continue;
+        // The others are the statements' tags.
+        for (const std::string& message : result.messages)
+            if (message.contains(':')) say(message, Tone::kWarning);
+        return result.error.empty() ? Status{} : Error{Errc::kInvalid, result.error};
+    }
+}
+
+Result<std::string> createJob(const CtlConnection& ctl, const ManageJobCommand& command)
+{
+    const std::string create = "CREATE JOB " + inQuotes(ctl.job, '"')
+                               + (command.reprocess ? " WITH (rewrite = true)" : "") + " AS "
+                               + inQuotes(command.sql, '\'');
+    FS_TRY_STATUS(runStatements(ctl, ctl.dryRun ? "BEGIN; " + create + "; ROLLBACK" : create));
+    if (ctl.dryRun) return planOutput(ctl, {.method = JobMethod::kStart});
+    for (const auto began = std::chrono::steady_clock::now();; restDuringTask(began)) {
+        FS_TRY(const Message answer, askUntilAnswered(ctl, {.body = StatusCommand{}}));
+        const auto obstacle = startObstacle(std::get<ClusterSnapshot>(answer), {});
+        if (!obstacle) return outcomeOutput(ctl, "version 1 is running");
+        if (std::chrono::steady_clock::now() - began > kNewJobRunsWithin)
+            return Error{Errc::kIo, "version 1 is deployed, but " + obstacle->text};
+    }
+}
+
+Result<std::string> dropJob(const CtlConnection& ctl)
+{
+    if (ctl.job.empty())
+        return Error{Errc::kInvalid, "job drop: no job is named"}.withAdvice("add --job NAME");
+    const std::string drop = "DROP JOB " + inQuotes(ctl.job, '"');
+    FS_TRY_STATUS(runStatements(ctl, ctl.dryRun ? "BEGIN; " + drop + "; ROLLBACK" : drop));
+    return outcomeOutput(ctl, ctl.dryRun ? "dry run: the command would be accepted"
+                                         : "the job is dropped; its sinks keep their rows");
+}
+
 Result<std::string> manageJob(const CtlConnection& ctl, const CtlJobFlags& flags)
 {
     ManageJobCommand command = flags.command;
@@ -153,21 +208,20 @@ Result<std::string> manageJob(const CtlConnection& ctl, const CtlJobFlags& flags
         words.sqlFile = flags.file;
         FS_TRY(command.sql, sqlTextOf(words));
     }
-    FS_TRY(const JobSnapshot job, askJobStatus(ctl));
-    command.fromVersion = job.version;
+    const Result<JobSnapshot> job = askJobStatus(ctl);
+    if (!job.ok() && job.error().code == Errc::kNotFound && !ctl.job.empty()
+        && command.action == JobAction::kDeploy)
+        return createJob(ctl, command);
+    if (!job.ok()) return job.error();
+    command.fromVersion = job->version;
     if (flags.skipsSavepoint) command.method = static_cast<std::uint32_t>(JobMethod::kReprocess);
     if (flags.fromNow) command.method = static_cast<std::uint32_t>(JobMethod::kContinue);
     command.task = (SystemRandom().next() >> 1U) + 1;
     if (createsVersion(command.action)) {
         FS_TRY(const JobChangePlan plan, askForPlan(ctl, command));
-        if (ctl.dryRun && ctl.json)
-            return jobDocument({{"method", nameOf(plan.method)},
-                                {"discards", plan.discards},
-                                {"partial", plan.isPartial},
-                                {"notes", plan.notes}});
         const std::string missing = missingConfirmation(plan, flags);
-        if (ctl.dryRun && !missing.empty()) say("to apply this plan, " + missing);
-        if (ctl.dryRun) return jobPlanLine(plan) + '\n';
+        if (ctl.dryRun && !ctl.json && !missing.empty()) say("to apply this plan, " + missing);
+        if (ctl.dryRun) return planOutput(ctl, plan);
         if (!missing.empty())
             return Error{Errc::kInvalid, "the job was not changed: " + jobPlanLine(plan)}
                 .withAdvice(missing);
@@ -183,7 +237,7 @@ Result<std::string> manageJob(const CtlConnection& ctl, const CtlJobFlags& flags
     if (!ctl.dryRun && command.action != JobAction::kCancel) {
         FS_TRY(text, awaitJobTask(ctl, command.task));
     }
-    return ctl.json ? jobDocument({{"ok", true}, {"message", text}}) : text + '\n';
+    return outcomeOutput(ctl, text);
 }
 
 int printOutcome(const Result<std::string>& text)
@@ -213,6 +267,8 @@ void addCtlJobCommands(CLI::App& ctl, const CtlConnection& connection, int& exit
     job.add_subcommand("versions", "list the job's versions")->callback([connection, &exitCode] {
         exitCode = printOutcome(listJobVersions(connection));
     });
+    job.add_subcommand("drop", "delete the job that --job names, with its state")
+        ->callback([connection, &exitCode] { exitCode = printOutcome(dropJob(connection)); });
     const auto add = [&](JobAction action, const char* name, const char* help) {
         return job.add_subcommand(name, help)->callback([connection, flags, action, &exitCode] {
             flags->command.action = action;
@@ -241,6 +297,7 @@ void addDeployCommand(CLI::App& app, int& exitCode)
     flags->command.action = JobAction::kDeploy;
     CLI::App& deploy = *app.add_subcommand("deploy", "run a SQL file on a cluster, or change it");
     addOption(deploy, "file FILE", flags->file, "the SQL statements")->required();
+    addOption(deploy, "--job NAME", ctl->job, "create or change this one of the cluster's jobs");
     deploy.add_flag("--dry-run", ctl->dryRun, "print the change plan, and change nothing");
     addConfirmations(deploy, *flags);
     addOrigin(deploy, ctl->origin);

@@ -2,6 +2,7 @@
 
 #include "app/cli/commands.h"
 #include "app/cli/origin.h"
+#include "engine/server/backup/catalog_backup.h"
 #include "engine/server/deploy/job_manager.h"
 #include "engine/server/partition/undivided/edge_folder.h"
 #include "engine/server/host/pipeline_options.h"
@@ -133,11 +134,12 @@ Result<Bytes> readRunSection(const std::string& path)
 }
 
 Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, PartitionChoice partition,
-                                                 Reading reading, bool takesAll)
+                                                 Reading reading, bool takesAll, const std::string& job)
 {
     const std::string data = dataDirectoryIn(path);
     std::error_code unknown;
-    const MachineFolder folder{std::filesystem::absolute(data, unknown).lexically_normal()};
+    FS_TRY(const MachineFolder folder,
+           folderOfJob({std::filesystem::absolute(data, unknown).lexically_normal()}, job));
     const Result<Membership> here = folder.read();
     if (!here.ok() || here->roster.partitions == 0) {
         if (partition)
@@ -177,6 +179,11 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, Partit
     const std::string name = partition ? partitionName(*partition) : "the cluster";
     return Error{Errc::kNotFound,
                  name + " has not ingested a record yet: see `foreshard cluster status`"};
+}
+
+void addJobOption(CLI::App& command, std::string& job)
+{
+    addOption(command, "--job NAME", job, "read this job, or that of this view or sink");
 }
 
 void addPartitionOption(CLI::App& command, PartitionChoice& partition)

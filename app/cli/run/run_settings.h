@@ -33,7 +33,9 @@ Result<Bytes> readRunSection(const std::string& path);
 // kInvalid. Never empty.
 using PartitionChoice = std::optional<std::uint32_t>;
 Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, PartitionChoice partition,
-                                                 Reading reading, bool takesAll = false);
+                                                 Reading reading, bool takesAll = false,
+                                                 const std::string& job = {});
+void addJobOption(CLI::App& command, std::string& job);
 void addPartitionOption(CLI::App& command, PartitionChoice& partition);
 
 }  // namespace foreshard

@@ -17,6 +17,8 @@ public:
 
     std::uint64_t version() const { return version_; }
     const Bytes& encoded() const { return encoded_; }
+    // The next version may be committed at any moment.
+    bool isWriting() const { return !writing_.empty(); }
     // Ignores a draft that is not the next version, or that arrives during another commit; its
     // sender repeats it. `committed` is called once the draft is the current version.
     void offer(Bytes draft, std::function<void()> committed);

@@ -20,7 +20,7 @@ struct CatalogNews {
 
 // A message of one job's coordinator, agents or routers.
 struct JobTraffic {
-    std::uint64_t generation = 0;
+    std::uint64_t job = 0;
     std::string to = {};
     Bytes message = {};
 };
@@ -32,6 +32,6 @@ inline auto fieldsOf(CatalogEntry& v)
                     v.recordsPerSecond, v.lagRecords, v.lagMs, v.problem);
 }
 inline auto fieldsOf(CatalogNews& v) { return std::tie(v.catalog, v.listing, v.jobs); }
-inline auto fieldsOf(JobTraffic& v) { return std::tie(v.generation, v.to, v.message); }
+inline auto fieldsOf(JobTraffic& v) { return std::tie(v.job, v.to, v.message); }
 
 }  // namespace foreshard

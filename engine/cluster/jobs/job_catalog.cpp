@@ -1,5 +1,7 @@
 #include "engine/cluster/jobs/job_catalog.h"
 
+#include "engine/cluster/membership/generation_change.h"
+#include "engine/common/model/plain_text.h"
 #include "engine/common/model/scaling/field_codec.h"
 #include "engine/query/pipeline/sql_state.h"
 
@@ -10,8 +12,8 @@ namespace foreshard {
 
 inline auto fieldsOf(CatalogJob& v)
 {
-    return std::tie(v.generation, v.sinkStream, v.since, v.partitions, v.stages, v.settings,
-                    v.streams, v.backfill, v.host);
+    return std::tie(v.id, v.sinkStream, v.since, v.partitions, v.stages, v.settings, v.streams,
+                    v.backfill, v.host);
 }
 inline auto fieldsOf(CatalogObject& v)
 {
@@ -19,9 +21,12 @@ inline auto fieldsOf(CatalogObject& v)
                     v.shape, v.stream, v.job, v.versions);
 }
 inline auto fieldsOf(DroppedStorage& v) { return std::tie(v.stream, v.job); }
-inline auto fieldsOf(JobCatalog& v)
+inline auto fieldsOf(EarlierGeneration& v) { return std::tie(v.generation, v.partitions); }
+inline auto fieldsOf(JobChanges& v)
 {
-    return std::tie(v.version, v.changes, v.objects, v.dropped, v.reprocessing);
+    GenerationChange& c = v.change;
+    return std::tie(v.revision, v.generation, c.step, c.generation, c.partitions, c.sinkStream,
+                    v.earlier);
 }
 
 namespace {
@@ -30,6 +35,53 @@ constexpr std::size_t kRememberedChanges = 256;
 constexpr std::size_t kObjectsMax = 2000;
 // Follows the fields, where a machine of format 5 ignores it.
 constexpr char kFormatStamp[] = "format=6";
+
+struct CatalogOfFormat5 {
+    JobCatalog catalog = {};
+    CatalogObject reprocessing = {};  // of the deployed job
+};
+struct ReprocessingEntry {
+    CatalogObject object = {};
+    std::uint64_t parent = 0;
+};
+struct ChangedJob {
+    std::uint64_t id = 0;
+    JobChanges changes = {};
+};
+struct CatalogOfFormat6 {
+    CatalogOfFormat5 base = {};
+    std::vector<ReprocessingEntry> reprocessing = {};  // of the catalog's jobs
+    std::vector<ChangedJob> changed = {};
+};
+auto fieldsOf(CatalogOfFormat5& v)
+{
+    JobCatalog& c = v.catalog;
+    return std::tie(c.version, c.changes, c.objects, c.dropped, v.reprocessing);
+}
+auto fieldsOf(ReprocessingEntry& v) { return std::tie(v.object, v.parent); }
+auto fieldsOf(ChangedJob& v) { return std::tie(v.id, v.changes); }
+auto fieldsOf(CatalogOfFormat6& v) { return std::tie(v.base, v.reprocessing, v.changed); }
+
+JobCatalog catalogOf(CatalogOfFormat5 stored)
+{
+    if (stored.reprocessing.job.id != 0)
+        stored.catalog.reprocessing.push_back(std::move(stored.reprocessing));
+    return std::move(stored.catalog);
+}
+
+DroppedStorage storageOfGeneration(const CatalogJob& job, EarlierGeneration one)
+{
+    return {0, {.id = one.generation, .partitions = one.partitions, .stages = job.stages}};
+}
+
+// The client of the change would go on writing the next generation.
+Status checkNotChanging(const JobCatalog& catalog, const CatalogObject& object)
+{
+    if (object.job.changes.change.step != GenerationStep::kPreparing) return {};
+    return Error{Errc::kBusy, "the job of " + catalog.titleOf(object) + " is being changed"}
+        .withAdvice(
+            "wait for that change, or cancel it with `foreshard ctl --job NAME job cancel`");
+}
 
 Error droppedMeanwhile()
 {
@@ -53,6 +105,17 @@ Status checkFreeName(const JobCatalog& catalog, const CatalogObject& object,
                    "choose another name, or drop it first"));
 }
 
+// Commands address a job by its owner's name alone.
+Status checkFreeJobName(const JobCatalog& catalog, const CatalogObject& object)
+{
+    const CatalogObject* const same = catalog.ownerOfJobNamed(catalog.fullName(object));
+    if (object.job.id == 0 || same == nullptr) return {};
+    return sql::withState(
+        sql::SqlState::kDuplicateObject,
+        Error{Errc::kInvalid, catalog.titleOf(*same) + " already exists"}.withAdvice(
+            "choose another name: each job needs its own"));
+}
+
 // False if no object has an earlier version.
 bool forgetOldestVersions(JobCatalog& catalog)
 {
@@ -73,7 +136,8 @@ std::vector<const CatalogObject*> JobCatalog::listed() const
     all.reserve(objects.size());
     for (const CatalogObject& object : objects)
         all.push_back(&object);
-    if (reprocessing.job.generation != 0) all.push_back(&reprocessing);
+    for (const CatalogObject& object : reprocessing)
+        all.push_back(&object);
     return all;
 }
 
@@ -93,13 +157,22 @@ const CatalogObject* JobCatalog::find(ObjectId schema, const std::string& name,
     return found == objects.end() ? nullptr : &*found;
 }
 
-const CatalogObject* JobCatalog::ownerOfJob(std::uint64_t generation) const
+const CatalogObject* JobCatalog::ownerOfJob(std::uint64_t id) const
 {
-    if (generation == 0) return nullptr;
-    if (generation == reprocessing.job.generation) return &reprocessing;
-    const auto found = std::ranges::find(
-        objects, generation, [](const CatalogObject& one) { return one.job.generation; });
-    return found == objects.end() ? nullptr : &*found;
+    if (id == 0) return nullptr;
+    for (const std::vector<CatalogObject>* const list : {&objects, &reprocessing})
+        for (const CatalogObject& object : *list)
+            if (object.job.id == id) return &object;
+    return nullptr;
+}
+
+const CatalogObject* JobCatalog::ownerOfJobNamed(const std::string& name) const
+{
+    for (const CatalogObject* const object : listed())
+        if (object->job.id != 0
+            && (fullName(*object) == name || jobAddressOf(object->job.id) == name))
+            return object;
+    return nullptr;
 }
 
 std::string JobCatalog::titleOf(const CatalogObject& object) const
@@ -137,7 +210,12 @@ Status JobCatalog::add(CatalogObject object)
     for (const std::uint64_t stream : object.job.streams)
         if (stream != 0 && std::ranges::count(objects, stream, &CatalogObject::stream) == 0)
             return droppedMeanwhile();
-    const auto hasJob = [](const CatalogObject& one) { return one.job.generation != 0; };
+    if (const CatalogObject* const schema = find(object.schema);
+        schema != nullptr && schema->kind == ObjectKind::kJob)
+        return Error{Errc::kInvalid, "the schema belongs to " + titleOf(*schema)}.withAdvice(
+            "add the object to that job's file, or use another schema");
+    FS_TRY_STATUS(checkFreeJobName(*this, object));
+    const auto hasJob = [](const CatalogObject& one) { return one.job.id != 0; };
     if (objects.size() >= kObjectsMax
         || (hasJob(object) && std::ranges::count_if(objects, hasJob) >= std::ptrdiff_t{kJobsMax}))
         return Error{Errc::kBusy, "a cluster has at most " + std::to_string(kObjectsMax)
@@ -158,6 +236,9 @@ Status JobCatalog::rename(ObjectId id, const std::string& name)
                                                         + titleOf(*dependentsOf(id).front())
                                                         + " calls it by its name"}
                                   .withAdvice("drop that first"));
+    CatalogObject renamed = *object;
+    renamed.name = name;
+    FS_TRY_STATUS(checkFreeJobName(*this, renamed));
     object->name = name;
     return {};
 }
@@ -167,7 +248,8 @@ Status JobCatalog::replace(ObjectId id, CatalogObject changed)
     const auto object = std::ranges::find(objects, id, &CatalogObject::id);
     if (object == objects.end()) return droppedMeanwhile();
     if (changed.id == id) {
-        if (object->job.generation != changed.job.generation) return droppedMeanwhile();
+        FS_TRY_STATUS(checkNotChanging(*this, *object));
+        if (object->job.generation() != changed.job.generation()) return droppedMeanwhile();
         object->options = changed.options;
         object->job.settings = changed.job.settings;
         object->versions = changed.versions;
@@ -205,6 +287,8 @@ Status JobCatalog::drop(ObjectId id, bool cascades)
                     .withAdvice("drop that first, or add CASCADE"));
         ids.insert(dependent->id);
     }
+    for (const CatalogObject& one : objects)
+        if (ids.contains(one.id)) FS_TRY_STATUS(checkNotChanging(*this, one));
     for (CatalogObject& one : objects)
         if (ids.contains(one.id)) discardStorage(one);
     std::erase_if(objects, [&ids](const CatalogObject& one) { return ids.contains(one.id); });
@@ -214,7 +298,33 @@ Status JobCatalog::drop(ObjectId id, bool cascades)
 void JobCatalog::discardStorage(CatalogObject& object)
 {
     DroppedStorage storage{std::exchange(object.stream, 0), std::exchange(object.job, {})};
-    if (storage.stream != 0 || storage.job.generation != 0) dropped.push_back(std::move(storage));
+    storage.job.id = storage.job.generation();
+    for (const EarlierGeneration& one : std::exchange(storage.job.changes, {}).earlier)
+        dropped.push_back(storageOfGeneration(storage.job, one));
+    if (storage.stream != 0 || storage.job.id != 0) dropped.push_back(std::move(storage));
+}
+
+CatalogObject& JobCatalog::storeJob(const Roster& changed)
+{
+    const auto object =
+        std::ranges::find(objects, changed.job, [](const auto& one) { return one.job.id; });
+    FS_CHECK(changed.job != 0 && object != objects.end());
+    CatalogJob& job = object->job;
+    JobChanges& changes = job.changes;
+    if (changed.generation != job.generation()) {
+        changes.earlier.push_back({job.generation(), job.partitions});
+        changes.generation = changed.generation;
+    }
+    if (changes.earlier.size() > kGenerationsKept) {
+        dropped.push_back(storageOfGeneration(job, changes.earlier.front()));
+        changes.earlier.erase(changes.earlier.begin());
+    }
+    ++changes.revision;
+    changes.change = changed.change;
+    job.partitions = changed.partitions;
+    job.sinkStream = changed.runStream;
+    job.settings = changed.settings;
+    return *object;
 }
 
 Result<Bytes> draftOfChange(const JobCatalog& base, std::uint64_t change, const CatalogEdit& edit)
@@ -226,7 +336,7 @@ Result<Bytes> draftOfChange(const JobCatalog& base, std::uint64_t change, const 
     if (draft.changes.size() >= kRememberedChanges) draft.changes.erase(draft.changes.begin());
     draft.changes.push_back(change);
     for (CatalogObject& object : draft.objects)
-        if (object.job.generation != 0 && object.job.since == 0) object.job.since = draft.version;
+        if (object.job.id != 0 && object.job.since == 0) object.job.since = draft.version;
     const bool hasFewDropped = draft.dropped.size() <= field_codec::kItemsMax;
     Bytes encoded = encodeCatalog(draft);
     while (encoded.size() > JobCatalog::kBytesMax && forgetOldestVersions(draft))
@@ -236,15 +346,41 @@ Result<Bytes> draftOfChange(const JobCatalog& base, std::uint64_t change, const 
         "drop some objects, and wait until their storage is deleted");
 }
 
-Bytes encodeCatalog(JobCatalog catalog) { return encodeFields(std::move(catalog)) + kFormatStamp; }
+Bytes encodeCatalog(JobCatalog catalog)
+{
+    CatalogOfFormat6 stored;
+    for (CatalogObject& object : catalog.reprocessing) {
+        if (const std::uint64_t parent = object.job.parent; parent != 0)
+            stored.reprocessing.push_back({std::move(object), parent});
+        else
+            stored.base.reprocessing = std::move(object);
+    }
+    for (const CatalogObject& object : catalog.objects)
+        if (object.job.changes.revision != 0)
+            stored.changed.push_back({object.job.id, object.job.changes});
+    stored.base.catalog = std::move(catalog);
+    return encodeFields(std::move(stored)) + kFormatStamp;
+}
 
 Result<JobCatalog> decodeCatalog(BytesView bytes)
 {
-    FS_TRY(JobCatalog catalog, decodeFields<JobCatalog>(bytes).during("read the catalog"));
-    if (bytes.ends_with(kFormatStamp)) return catalog;
+    if (bytes.ends_with(kFormatStamp)) {
+        FS_TRY(auto stored, decodeFields<CatalogOfFormat6>(bytes).during("read the catalog"));
+        JobCatalog catalog = catalogOf(std::move(stored.base));
+        for (ReprocessingEntry& entry : stored.reprocessing)
+            catalog.reprocessing.emplace_back(std::move(entry.object)).job.parent = entry.parent;
+        for (CatalogObject& object : catalog.objects)
+            if (const auto found =
+                    std::ranges::find(stored.changed, object.job.id, &ChangedJob::id);
+                found != stored.changed.end())
+                object.job.changes = found->changes;
+        return catalog;
+    }
+    FS_TRY(auto stored, decodeFields<CatalogOfFormat5>(bytes).during("read the catalog"));
+    JobCatalog catalog = catalogOf(std::move(stored));
     // The jobs of format 5 skip rows with errors.
     for (CatalogObject& object : catalog.objects)
-        if (object.job.generation != 0)
+        if (object.job.id != 0)
             object.options += object.options.empty() ? "on_error = 'skip'" : ", on_error = 'skip'";
     return catalog;
 }
@@ -253,12 +389,28 @@ Roster rosterOfJob(Roster cluster, const CatalogJob& job)
 {
     cluster.settings = job.settings;
     cluster.partitions = job.partitions;
-    cluster.generation = job.generation;
+    cluster.job = job.id;
+    cluster.version += job.changes.revision;
+    cluster.generation = job.generation();
     cluster.runStream = job.sinkStream;
     cluster.runSchema.clear();
-    cluster.change = {};
+    cluster.change = job.changes.change;
     cluster.localAck = cluster.runMigrated = cluster.awaitsJob = cluster.plainFirstSink = false;
     return cluster;
+}
+
+std::string jobsFolderIn(const std::string& machineData) { return machineData + "/jobs"; }
+
+std::string jobFolderIn(const std::string& machineData, const CatalogJob& job)
+{
+    return jobsFolderIn(machineData) + '/' + std::to_string(job.since) + '-'
+           + generationName(job.id);
+}
+
+Error noSuchJob(const std::string& name)
+{
+    return Error{Errc::kNotFound, "there is no job \"" + printable(name) + '"'}.withAdvice(
+        "list the jobs with `ctl jobs`");
 }
 
 std::vector<Machine> withOnlyNode(std::vector<Machine> machines, const std::string& host)

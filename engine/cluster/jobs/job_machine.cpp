@@ -26,10 +26,7 @@ private:
 // directly through the machine's door.
 class JobMachine::Traffic final : public Network {
 public:
-    Traffic(PartitionMachine& machine, std::uint64_t generation)
-        : machine_(machine), generation_(generation)
-    {
-    }
+    Traffic(PartitionMachine& machine, std::uint64_t job) : machine_(machine), job_(job) {}
 
     Status open(const std::string& name, Strand& /*strand*/, Handler handler) override
     {
@@ -47,7 +44,7 @@ public:
         const std::size_t name = isForMachine ? to.find('/') + 1 : to.size();
         machine_.services().send(
             {to.substr(name)}, kJobTrafficService,
-            encodeFields(JobTraffic{generation_, to.substr(0, name), Bytes(BytesView(message))}));
+            encodeFields(JobTraffic{job_, to.substr(0, name), Bytes(BytesView(message))}));
     }
 
     void deliver(const Machine& sender, JobTraffic traffic)
@@ -66,16 +63,16 @@ public:
 
 private:
     PartitionMachine& machine_;
-    std::uint64_t generation_;
+    std::uint64_t job_;
     std::map<std::string, Handler> handlers_;
 };
 
 // The blobs of one job. A coordinator proposes nothing else.
 class JobMachine::Log final : public ReplicatedLog {
 public:
-    Log(ReplicatedLog& shared, std::uint64_t generation)
+    Log(ReplicatedLog& shared, std::uint64_t job)
         : shared_(shared),
-          prefix_(Bytes(kJobBlobPrefix) + std::to_string(generation) + '/'),
+          prefix_(Bytes(kJobBlobPrefix) + std::to_string(job) + '/'),
           state_(shared.state())
     {
         state_.blobs.clear();
@@ -118,8 +115,9 @@ JobMachine::JobMachine(PartitionMachine& machine, const std::string& self, const
                        PartitionWorkers& workers, LogSink log)
     : machine_(machine),
       roster_(rosterOfJob(machine.door().roster(), job)),
+      generation_(job.generation()),
       host_(job.host),
-      traffic_(std::make_unique<Traffic>(machine, roster_.generation)),
+      traffic_(std::make_unique<Traffic>(machine, job.id)),
       strand_(machine.env().strand),
       env_{strand_, machine.env().disk, *traffic_, machine.env().random},
       agent_(env_, self, workers, log),
@@ -143,7 +141,7 @@ JobMachine::~JobMachine() = default;
 Status JobMachine::start()
 {
     FS_TRY_STATUS(router_.start());
-    return agent_.start(roster_.generation);
+    return agent_.start(generation_);
 }
 
 void JobMachine::receive(const Machine& sender, JobTraffic traffic)
@@ -151,20 +149,32 @@ void JobMachine::receive(const Machine& sender, JobTraffic traffic)
     traffic_->deliver(sender, std::move(traffic));
 }
 
+void JobMachine::follow(const Roster& cluster, const CatalogJob& job)
+{
+    if (roster_.version == cluster.version + job.changes.revision && coordinator_
+        && roster_.settings == job.settings)
+        return;
+    roster_ = rosterOfJob(cluster, job);
+    if (isPinned()) roster_.machines = withOnlyNode(cluster.machines, host_);
+}
+
+bool JobMachine::needsCoordinator() const
+{
+    return roster_.generation == generation_ && (!coordinator_ || coordinator_->hasFailed());
+}
+
 void JobMachine::lead(const CoordinatorPort& leader,
                       const std::function<void(ClusterSnapshot&)>& complete,
-                      const MakeCoordinatorService& more)
+                      const std::vector<MakeCoordinatorService>& more, AdvanceJob advance)
 {
-    const Roster& cluster = leader.keeper.roster();
-    roster_.machines = isPinned() ? withOnlyNode(cluster.machines, host_) : cluster.machines;
-    roster_.dataFormat = cluster.dataFormat;
-    if ((coordinator_ && !coordinator_->hasFailed()) || !leader.keeper.isReady()) return;
+    FS_CHECK(needsCoordinator());
     resign();
-    log_ = std::make_unique<Log>(leader.log, roster_.generation);
+    log_ = std::make_unique<Log>(leader.log, roster_.job);
     control_.member = log_.get();
     control_.machines = [&keeper = leader.keeper] { return keeper.machines(); };
     CoordinatorScope scope = machine_.scope();
     scope.roster = &roster_;
+    scope.advance = std::move(advance);
     if (isPinned()) scope.loads = &ownLoads_;
     auto started = Coordinator::start(env_, leader.keeper, control_, 0, std::move(scope));
     if (!started.ok()) return control_.log(LogLevel::kWarning, started.error().message);
@@ -175,7 +185,7 @@ void JobMachine::lead(const CoordinatorPort& leader,
     };
     std::vector<MakeCoordinatorService> services = {makeOverviewService, makeShortEventService,
                                                     makeCompletion};
-    if (more && !isPinned()) services.push_back(more);
+    services.append_range(more);
     coordinator_->serve(router_.services(), services);
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// JobMachine is one machine's part of a job that a statement has created: an agent, a router and,
-// while the machine leads, a coordinator. These are the deployed job's classes, with their own
+// JobMachine is one machine's part of one generation of a job of the catalog: an agent, a router
+// and, while the machine leads, a coordinator. These are the deployed job's classes, with their own
 // addresses and their own keys in the control log. Lives on the machine's strand.
 #include "engine/cluster/jobs/aligned_strand.h"
 #include "engine/cluster/jobs/catalog_messages.h"
@@ -29,10 +29,14 @@ public:
     Status start();
     // `sender` is proven.
     void receive(const Machine& sender, JobTraffic traffic);
-    // Call this in every tick of the leader. `leader` is valid until resign(). `complete` adds to
-    // the job's status. `more` may be empty.
+    // Call this whenever the leader's catalog changes, and in each of its ticks.
+    void follow(const Roster& cluster, const CatalogJob& job);
+    // False also once the job has another generation: the host then replaces this object.
+    bool needsCoordinator() const;
+    // `leader` is valid until resign(). `complete` adds to the job's status.
+    // REQUIRES: needsCoordinator().
     void lead(const CoordinatorPort& leader, const std::function<void(ClusterSnapshot&)>& complete,
-              const MakeCoordinatorService& more);
+              const std::vector<MakeCoordinatorService>& more, AdvanceJob advance);
     void resign();
 
     // The reprocessing job, which neither follows a drain or cordon nor counts as load.
@@ -51,8 +55,9 @@ private:
 
     PartitionMachine& machine_;
     Roster roster_;
-    std::string host_;   // see CatalogJob
-    JobLoads ownLoads_;  // of a pinned job
+    std::uint64_t generation_;  // of the agent
+    std::string host_;          // see CatalogJob
+    JobLoads ownLoads_;         // of a pinned job
     std::unique_ptr<Traffic> traffic_;
     AlignedStrand strand_;
     Env env_;

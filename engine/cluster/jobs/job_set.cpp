@@ -1,6 +1,7 @@
 #include "engine/cluster/jobs/job_set.h"
 
 #include "engine/cluster/jobs/catalog_keeper.h"
+#include "engine/cluster/jobs/job_changer.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/common/base/error_catalog.h"
 #include "engine/common/model/peer_key.h"
@@ -24,7 +25,7 @@ Bytes encodeCatalogNews(CatalogNews news)
 {
     NewsWithErrors all{std::move(news)};
     for (const CatalogEntry& job : all.news.jobs)
-        if (job.isInError) all.inError.push_back(job.generation);
+        if (job.isInError) all.inError.push_back(job.id);
     return encodeFields(std::move(all));
 }
 
@@ -33,7 +34,7 @@ Result<CatalogNews> decodeCatalogNews(BytesView bytes)
     Result<NewsWithErrors> all = decodeFields<NewsWithErrors>(bytes);
     if (!all.ok()) return decodeFields<CatalogNews>(bytes);
     for (CatalogEntry& job : all->news.jobs)
-        job.isInError = std::ranges::contains(all->inError, job.generation);
+        job.isInError = std::ranges::contains(all->inError, job.id);
     return std::move(all->news);
 }
 
@@ -96,6 +97,9 @@ public:
         }
         keeper_ = std::move(*opened);
         set_.adopt(keeper_->encoded());
+        changes_.emplace(
+            port_, *keeper_,
+            JobChanger::Host{set_.catalog_, [this] { announce({}); }, set_.options_.describe});
         listener_ = port_.services.listen(kCatalogOrderService, port_.env.strand,
                                           std::bind_front(&Leader::takeOrder, this));
         coordinate();
@@ -103,7 +107,7 @@ public:
 
     ~Leader() override
     {
-        for (const auto& [generation, job] : set_.jobs_)
+        for (const auto& [id, job] : set_.jobs_)
             job->resign();
         set_.leader_ = nullptr;
     }
@@ -114,7 +118,7 @@ public:
     {
         coordinate();
         removeDroppedBlobs();
-        if (keeper_ && reprocessed() != 0 && !isPrepared(reprocessed())) offerReprocessing({});
+        if (changes_) changes_->endAbandonedReprocessing();
         if (port_.view.now() >= listAt_) list();
     }
 
@@ -123,41 +127,27 @@ public:
     void coordinate()
     {
         if (!keeper_) return;
-        for (const auto& [generation, job] : set_.jobs_) {
-            if (set_.catalog_->ownerOfJob(generation) == nullptr) {
+        for (const auto& [id, job] : set_.jobs_) {
+            const CatalogObject* const owner = set_.catalog_->ownerOfJob(id);
+            if (owner == nullptr) {
                 job->resign();
                 continue;
             }
-            const auto describe = [this, id = generation](ClusterSnapshot& status) {
-                complete(status);
-                status.job.generation = id;
-                if (const CatalogObject* const owner = set_.catalog_->ownerOfJob(id))
-                    status.jobName = set_.catalog_->fullName(*owner);
-            };
-            job->lead(port_, describe, set_.options_.service);
+            job->follow(port_.keeper.roster(), owner->job);
+            if (barriers_ == 0 && job->needsCoordinator() && port_.keeper.isReady())
+                lead(*job, *owner);
         }
     }
 
-    // For the client of a change of generation, which repeats its command until it is accepted.
-    Status manageReprocessing(const std::string& client, const Command& command)
+    // A job's next coordinator must see all that the previous one has proposed.
+    void awaitProposals()
     {
-        const auto& asked = std::get<ManageJobCommand>(command.body);
-        if (command.dryRun || !isPrepared(asked.task))
-            return Error{Errc::kStale, "the leader has abandoned the change: repeat the command"};
-        const Roster& roster = port_.keeper.roster();
-        CatalogJob wanted;
-        if (asked.action == JobAction::kDeploy && machineNamed(roster, asked.sql) != nullptr)
-            wanted = {.generation = asked.task,
-                      .since = keeper_->version() + 1,
-                      .partitions = roster.change.partitions,
-                      .host = asked.sql};
-        if (reprocessed() != wanted.generation) {
-            offerReprocessing(wanted);
-            return Error{Errc::kBusy, "the leader has not stored the reprocessing job yet"};
-        }
-        port_.clients.send(client, accepted({}, command, {}));
-        return {};
+        ++barriers_;
+        port_.log.propose(BlobWritten{kBarrierKey, {}}, 0,
+                          lifetime_.guard([this](const auto& /*outcome*/) { --barriers_; }));
     }
+
+    JobChanger& changes() { return changes_.value(); }
 
     void sendVersions(const std::string& client, const Command& command, JobVersions versions)
     {
@@ -173,22 +163,19 @@ public:
     bool hasCatalog() const { return keeper_ != nullptr; }
 
 private:
-    std::uint64_t reprocessed() const { return set_.catalog_->reprocessing.job.generation; }
-
-    bool isPrepared(std::uint64_t generation) const
+    void lead(JobMachine& job, const CatalogObject& owner)
     {
-        const GenerationChange& change = port_.keeper.roster().change;
-        return change.step == GenerationStep::kPreparing && change.generation == generation;
-    }
-
-    void offerReprocessing(const CatalogJob& job)
-    {
-        const auto edit = [&job](JobCatalog& catalog) {
-            catalog.reprocessing = {.name = kReprocessingJob, .job = job};
-            return Status{};
+        const std::uint64_t id = owner.job.id;
+        const auto describe = [this, id](ClusterSnapshot& status) {
+            complete(status);
+            status.job.generation = id;
+            if (const CatalogObject* const now = set_.catalog_->ownerOfJob(id))
+                status.jobName = set_.catalog_->fullName(*now);
         };
-        Result<Bytes> draft = draftOfChange(*set_.catalog_, port_.env.random.next(), edit);
-        if (draft.ok()) keeper_->offer(std::move(*draft), [this] { announce({}); });
+        const auto& servicesOf = set_.options_.servicesOf;
+        job.lead(port_, describe,
+                 servicesOf ? servicesOf(owner) : std::vector<MakeCoordinatorService>(),
+                 std::bind_front(&JobChanger::advance, &changes(), id));
     }
 
     void list()
@@ -208,7 +195,7 @@ private:
             for (const ObjectId id : object->reads)
                 if (const CatalogObject* const read = catalog.find(id))
                     entry.reads.push_back(catalog.fullName(*read));
-            entry.generation = object->job.generation;
+            entry.generation = object->job.id;
             if (entry.hasJob()) entry.state = nameOf(PartitionState::kStarting);
             if (const auto job = set_.jobs_.find(entry.generation); job != set_.jobs_.end())
                 job->second->describe(entry);
@@ -236,6 +223,9 @@ private:
     {
         const SharedJobCatalog before = set_.catalog_;
         set_.adopt(keeper_->encoded());
+        for (const auto& [id, job] : set_.jobs_)
+            if (const CatalogObject* const owner = set_.catalog_->ownerOfJob(id))
+                job->follow(port_.keeper.roster(), owner->job);
         for (const std::string& change : changesBetween(*before, *set_.catalog_))
             port_.audit(printable(change), actor);
         list();
@@ -250,10 +240,9 @@ private:
         std::vector<std::string> dropped;
         for (const auto& [key, value] : port_.log.state().blobs) {
             if (!key.starts_with(kJobBlobPrefix)) continue;
-            std::uint64_t generation = 0;
-            std::from_chars(key.data() + kJobBlobPrefix.size(), key.data() + key.size(),
-                            generation);
-            if (set_.catalog_->ownerOfJob(generation) == nullptr) dropped.push_back(key);
+            std::uint64_t id = 0;
+            std::from_chars(key.data() + kJobBlobPrefix.size(), key.data() + key.size(), id);
+            if (set_.catalog_->ownerOfJob(id) == nullptr) dropped.push_back(key);
         }
         removing_ = dropped.size();
         for (const std::string& key : dropped)
@@ -264,6 +253,8 @@ private:
     JobSet& set_;
     CoordinatorPort port_;
     std::unique_ptr<CatalogKeeper> keeper_;  // null: the stored catalog cannot be read
+    std::optional<JobChanger> changes_;      // with keeper_
+    std::size_t barriers_ = 0;
     std::shared_ptr<void> listener_;
     std::size_t removing_ = 0;  // blobs
     std::vector<CatalogEntry> entries_;
@@ -278,6 +269,12 @@ void JobSet::addTo(PartitionMachine::Options& machine)
         [this](const CoordinatorPort& port) { return std::make_unique<Leader>(*this, port); });
     machine.divert = std::bind_front(&JobSet::divert, this);
     machine.drainOtherJobs = std::bind_front(&JobSet::drain, this);
+    machine.askJob = [this](const std::string& from, const std::string& key,
+                            const RosterAsked& asked) {
+        if (leader_ != nullptr && leader_->hasCatalog())
+            leader_->changes().ask(key, asked,
+                                   std::bind_front(&MachineDoor::answer, &machine_->door(), from));
+    };
 }
 
 void JobSet::start(PartitionMachine& machine)
@@ -293,12 +290,19 @@ void JobSet::start(PartitionMachine& machine)
 
 JobMachine& JobSet::add(const CatalogJob& job, PartitionWorkers& workers, LogSink log)
 {
-    auto& added = jobs_[job.generation] =
+    auto& added = jobs_[job.id] =
         std::make_unique<JobMachine>(*machine_, options_.self, job, workers, std::move(log));
     machine_->env().strand.post(lifetime_.guard([this] {
         if (leader_ != nullptr) leader_->coordinate();
     }));
     return *added;
+}
+
+void JobSet::remove(std::uint64_t id)
+{
+    jobs_.erase(id);
+    if (leader_ != nullptr && leader_->hasCatalog() && catalog_->ownerOfJob(id) != nullptr)
+        leader_->awaitProposals();
 }
 
 void JobSet::order(CatalogOrder order)
@@ -314,7 +318,7 @@ void JobSet::tick()
     order({});
     if (jobs_.empty()) return;
     const Slowdown slowdown = machine_->door().slowdowns().of(options_.self);
-    for (const auto& [generation, job] : jobs_)
+    for (const auto& [id, job] : jobs_)
         job->agent().setSlowdown(slowdown);
 }
 
@@ -339,7 +343,7 @@ void JobSet::takeTraffic(const ServicePeer& from, const SharedBytes& bytes)
     Result<JobTraffic> traffic = decodeFields<JobTraffic>(bytes);
     const Machine* const sender = senderOf(from);
     if (!traffic.ok() || sender == nullptr) return;
-    if (const auto job = jobs_.find(traffic->generation); job != jobs_.end())
+    if (const auto job = jobs_.find(traffic->job); job != jobs_.end())
         job->second->receive(*sender, std::move(*traffic));
 }
 
@@ -358,40 +362,39 @@ Result<bool> JobSet::divert(const std::string& client, const Command& command)
         if (!std::holds_alternative<DrainCommand>(body)
             && !std::holds_alternative<CordonCommand>(body))
             return false;
-        for (const auto& [generation, job] : jobs_)
+        for (const auto& [id, job] : jobs_)
             if (job->coordinator() != nullptr && !job->isPinned())
                 job->coordinator()->repeat(command);
         return false;
     }
     if (leader_ == nullptr || !leader_->hasCatalog()) return errorOf(ErrorReason::kLeaderStarting);
     if (command.job == kReprocessingJob && std::holds_alternative<ManageJobCommand>(body)) {
-        FS_TRY_STATUS(leader_->manageReprocessing(client, command));
+        FS_TRY_STATUS(leader_->changes().manageReprocessing(client, command));
         return true;
     }
-    for (const CatalogObject* const object : catalog_->listed()) {
-        if (object->job.generation == 0 || catalog_->fullName(*object) != command.job) continue;
-        // The deployed job would inherit the change.
-        if (object == &catalog_->reprocessing && !onlyAsks(command))
-            return Error{Errc::kUnsupported, "the reprocessing job cannot be changed"}.withAdvice(
-                "wait for the switch, and change the deployed job");
-        if (std::holds_alternative<JobVersionsCommand>(body) && options_.versionsOf) {
-            leader_->sendVersions(client, command, options_.versionsOf(*catalog_, *object));
-            return true;
-        }
-        const auto job = jobs_.find(object->job.generation);
-        if (job == jobs_.end() || job->second->coordinator() == nullptr)
-            return Error{Errc::kBusy, "the job is still starting: try again in a moment"};
-        FS_TRY_STATUS(job->second->coordinator()->dispatch(client, command));
+    const CatalogObject* const object = catalog_->ownerOfJobNamed(command.job);
+    if (object == nullptr && command.job.starts_with('#'))
+        return Error{Errc::kStale, "the job has been dropped"};
+    if (object == nullptr) return noSuchJob(command.job);
+    FS_TRY_STATUS(checkJobTakes(*catalog_, *object, command, machine_->door().roster()));
+    if (std::holds_alternative<JobVersionsCommand>(body) && object->kind != ObjectKind::kJob
+        && options_.versionsOf) {
+        leader_->sendVersions(client, command, options_.versionsOf(*catalog_, *object));
         return true;
     }
-    return Error{Errc::kNotFound, "there is no job \"" + printable(command.job) + '"'}.withAdvice(
-        "list the jobs with `ctl jobs`");
+    const auto job = jobs_.find(object->job.id);
+    if (job == jobs_.end() || job->second->coordinator() == nullptr) {
+        if (std::holds_alternative<StatusCommand>(body)) return true;  // clients ask again
+        return Error{Errc::kBusy, "the job is still starting: try again in a moment"};
+    }
+    FS_TRY_STATUS(job->second->coordinator()->dispatch(client, command));
+    return true;
 }
 
 bool JobSet::drain(const Machine& machine)
 {
     bool areDrained = true;
-    for (const auto& [generation, job] : jobs_)
+    for (const auto& [id, job] : jobs_)
         if (job->coordinator() != nullptr && !job->isPinned()
             && !job->coordinator()->drain(machine))
             areDrained = false;

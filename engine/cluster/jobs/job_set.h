@@ -16,9 +16,12 @@ public:
         std::function<void(SharedJobCatalog)> onCatalog;
         // The state of the jobs, every second and in reply to CatalogOrder::listing.
         std::function<void(std::uint64_t listing, std::vector<CatalogEntry>)> onListing;
-        MakeCoordinatorService service = {};  // for the coordinator of each job; may be empty
+        // For the coordinator of the object's job. May be empty.
+        std::function<std::vector<MakeCoordinatorService>(const CatalogObject&)> servicesOf = {};
         // For clients. May be empty.
         std::function<JobVersions(const JobCatalog&, const CatalogObject&)> versionsOf = {};
+        // Updates what follows from the settings of the object's job. May be empty.
+        std::function<void(CatalogObject&)> describe = {};
     };
 
     explicit JobSet(Options options) : options_(std::move(options)) {}
@@ -30,7 +33,7 @@ public:
 
     // `workers` outlives the job.
     JobMachine& add(const CatalogJob& job, PartitionWorkers& workers, LogSink log);
-    void remove(std::uint64_t generation) { jobs_.erase(generation); }
+    void remove(std::uint64_t id);
     // To the leader, which may never receive it.
     void order(CatalogOrder order);
     bool leads() const { return leader_ != nullptr; }
@@ -50,7 +53,7 @@ private:
     PartitionMachine* machine_ = nullptr;
     Leader* leader_ = nullptr;
     SharedJobCatalog catalog_;                                   // null until a leader has answered
-    std::map<std::uint64_t, std::unique_ptr<JobMachine>> jobs_;  // by generation
+    std::map<std::uint64_t, std::unique_ptr<JobMachine>> jobs_;  // by id
     std::vector<std::shared_ptr<void>> listeners_;
     Lifetime lifetime_;
 };

@@ -15,5 +15,10 @@ Status checkNoChangeIsPrepared(const Roster& roster);
 std::string describeGenerationStep(const GenerationChange& change);
 // As in the names of the internal streams.
 std::string generationName(std::uint64_t generation);
+// A Command::job that stays valid if the job is renamed. `job` is a Roster::job.
+inline std::string jobAddressOf(std::uint64_t job)
+{
+    return job == 0 ? std::string() : '#' + generationName(job);
+}
 
 }  // namespace foreshard

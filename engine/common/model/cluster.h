@@ -106,6 +106,8 @@ struct Roster {
     bool plainFirstSink = false;
     // The machine that runs `replica` as its private broker; empty: none. From data format 6 on.
     std::string brokerMachine = {};
+    // CatalogJob::id, where the list stands for a job of the catalog; see rosterOfJob().
+    std::uint64_t job = 0;
     friend bool operator==(const Roster&, const Roster&) = default;
 };
 
@@ -212,6 +214,7 @@ struct RosterAsked {
     RosterWish wish;
     std::uint32_t dataFormat = kDataFormat;  // of the asking program, as in Hello
     bool supportsPartitions = true;  // the previous release refuses a join without it
+    std::uint64_t job = 0;           // Roster::job
 };
 struct RosterAnswered {
     std::uint64_t id = 0;

@@ -1869,6 +1869,7 @@ struct Roster $message {
   clients @19 :List(ClientInvitation);
   plainFirstSink @20 :Bool;
   brokerMachine @21 :Text;
+  job @22 :UInt64;
 }
 
 struct NodeLife {
@@ -1975,6 +1976,7 @@ struct RosterAsked {
   }
   dataFormat @5 :UInt32;
   supportsPartitions @6 :Bool;
+  job @9 :UInt64;
 }
 
 struct RosterAnswered {

@@ -34,9 +34,27 @@ Status writeScriptFile(const JobCatalog& catalog, const Roster& roster, const st
 Result<JobCatalog> storedCatalog(const MachineFolder& folder)
 {
     PosixDisk disk;
-    FS_TRY(const ControlState state, SingleControlLog::read(disk, folder.logDirectory()));
+    FS_TRY(const ControlState state,
+           SingleControlLog::read(disk, MachineFolder{folder.home()}.logDirectory()));
     FS_TRY(const Bytes encoded, CatalogKeeper::read(state));
     return decodeCatalog(encoded);
+}
+
+Result<MachineFolder> folderOfJob(const MachineFolder& machine, const std::string& name)
+{
+    if (name.empty()) return machine;
+    FS_TRY(const Membership here, machine.read().during("--job"));
+    if (!here.self.is(MachineRole::kControl))
+        return Error{Errc::kInvalid, "--job: this machine does not store the catalog"}.withAdvice(
+            "run the command on a control machine");
+    FS_TRY(const JobCatalog catalog, storedCatalog(machine));
+    const CatalogObject* const owner = catalog.ownerOfJobNamed(name);
+    if (owner == nullptr || !owner->job.host.empty()) return noSuchJob(name);
+    const MachineFolder folder{jobFolderIn(machine.path, owner->job), machine.path};
+    const Result<Membership> job = folder.read();
+    if (job.ok() && job->roster.generation == owner->job.generation()) return folder;
+    return Error{Errc::kUnavailable, "the job has not started on this machine yet"}.withAdvice(
+        "try again while `foreshard serve` runs");
 }
 
 Status backUpCatalog(const JobCatalog& catalog, const Roster& roster, const std::string& folder)

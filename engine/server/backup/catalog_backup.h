@@ -10,6 +10,8 @@ inline constexpr char kSinksScript[] = "sinks.sql";
 
 // From the control log of a control machine, which may be running or stopped.
 Result<JobCatalog> storedCatalog(const MachineFolder& folder);
+// The folder that the job with this name has on the machine; without a name, the machine's own.
+Result<MachineFolder> folderOfJob(const MachineFolder& machine, const std::string& name);
 // Writes the scripts into an existing folder. A failure leaves none.
 Status backUpCatalog(const JobCatalog& catalog, const Roster& roster, const std::string& folder);
 

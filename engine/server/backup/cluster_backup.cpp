@@ -219,6 +219,7 @@ Status backUpCatalogPrivately(const JobCatalog& catalog, const ClusterBackup& re
 Status backUpCluster(const ClusterBackup& request)
 {
     const Roster& roster = request.here.roster;
+    if (roster.job != 0) return backUpDeployedJob(request);
     const bool isCatalogOnly = request.isCatalogOnly || roster.awaitsJob;
     if (isCatalogOnly && request.stops)
         return Error{Errc::kInvalid, "--stop applies only to a deployed job"}.withAdvice("omit it");

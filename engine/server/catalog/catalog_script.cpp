@@ -115,19 +115,25 @@ std::string withoutVariables(const std::string& statement)
     return textOf(words);
 }
 
+bool mayWriteSinks(const CatalogObject& object)
+{
+    return object.kind == ObjectKind::kSink || object.kind == ObjectKind::kJob;
+}
+
 // The consent to delete a sink's rows was given for another job.
 std::string creationScript(const JobCatalog& catalog, CatalogObject object)
 {
     const bool isSink = object.kind == ObjectKind::kSink;
     if (Result<WrittenOptions> options = readOptions(tokensOf(object.options));
-        isSink && options.ok()) {
+        mayWriteSinks(object) && options.ok()) {
         std::erase_if(*options, [](const WrittenOption& one) { return one.name == "rewrite"; });
         object.options = optionsText(*options);
     }
     std::string text = withoutVariables(createStatementOf(catalog, object)) + ";\n";
     if (isSink) text.insert(sizeof "CREATE", "OR REPLACE ");
-    if (!object.job.settings.contains("postgres-cdc")) return text;
-    return "SET replaces_job = '" + std::to_string(object.job.generation) + "';\n" + text
+    if (object.kind == ObjectKind::kJob || !object.job.settings.contains("postgres-cdc"))
+        return text;
+    return "SET replaces_job = '" + std::to_string(object.job.id) + "';\n" + text
            + "SET replaces_job = '';\n";
 }
 
@@ -140,7 +146,7 @@ Status writeCatalogScript(const JobCatalog& catalog, const std::string& replica,
     std::shared_ptr<TableStreams> streams;
     CommitRecord moment;
     for (const CatalogObject& object : catalog.objects) {
-        if (object.kind == ObjectKind::kSecret || object.kind == ObjectKind::kSink) continue;
+        if (object.kind == ObjectKind::kSecret || mayWriteSinks(object)) continue;
         FS_TRY_STATUS(write(creationScript(catalog, object)));
         if (object.stream == 0) continue;
         if (!streams) {
@@ -158,7 +164,7 @@ std::string sinksScript(const JobCatalog& catalog)
 {
     std::string text;
     for (const CatalogObject& object : catalog.objects)
-        if (object.kind == ObjectKind::kSink) text += creationScript(catalog, object);
+        if (mayWriteSinks(object)) text += creationScript(catalog, object);
     return text.empty() ? text : kScriptHead + text + kScriptEnd;
 }
 

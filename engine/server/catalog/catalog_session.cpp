@@ -20,6 +20,9 @@ void describeWithNewViews(const JobCatalog& catalog, pg::Catalog& relations)
         const CatalogObject* const view = catalog.find(relation.oid);
         if (view == nullptr || view->job.since != 0 || std::ranges::contains(view->job.streams, 0U))
             continue;
+        if (const CatalogObject* const schema = catalog.find(view->schema);
+            schema != nullptr && schema->kind == ObjectKind::kJob)
+            continue;
         relation.kind = pg::RelationKind::kView;
         relation.storedAs.clear();
     }
@@ -67,7 +70,7 @@ public:
     Result<sql::RowPages> read(const sql::Output& view, const sql::WantedKeys& keys,
                                const MayWait& mayWait) override
     {
-        const CatalogObject* const object = objectOf(*seen_.objects, view);
+        const CatalogObject* const object = objectOf(*seen_.shown, view);
         if (object == nullptr) return deployed_.read(view, keys, mayWait);
         if (object->stream == 0) {
             FS_TRY(const OpenView open, openView(*object, mayWait));
@@ -78,7 +81,7 @@ public:
 
     Result<ViewSnapshot> snapshot(const sql::Output& view, const MayWait& mayWait) override
     {
-        const CatalogObject* const object = objectOf(*seen_.objects, view);
+        const CatalogObject* const object = objectOf(*seen_.shown, view);
         if (object == nullptr) return deployed_.snapshot(view, mayWait);
         if (object->stream == 0) {
             FS_TRY(const OpenView open, openView(*object, mayWait));
@@ -90,7 +93,7 @@ public:
     Result<ViewChanges> subscribe(const sql::Output& view, std::size_t lagBytesMax,
                                   const MayWait& mayWait) override
     {
-        const CatalogObject* const object = objectOf(*seen_.objects, view);
+        const CatalogObject* const object = objectOf(*seen_.shown, view);
         if (object == nullptr) return deployed_.subscribe(view, lagBytesMax, mayWait);
         if (object->stream != 0)
             return Error{Errc::kUnsupported, "a table has no subscriptions"}.withAdvice(
@@ -99,7 +102,7 @@ public:
         FS_TRY(const ViewChanges changes,
                open.job->replicas().subscribe(open.shape, lagBytesMax, open.mayWait));
         return ViewChanges(
-            [this, changes, job = open.job, id = object->job.generation](const MayWait& again) {
+            [this, changes, job = open.job, id = object->job.id](const MayWait& again) {
                 return changes([&] {
                     const Status exists = checkExists(id, again);
                     return exists.ok() ? again() : exists;
@@ -109,7 +112,7 @@ public:
 
     OmittedRows omittedRows(const sql::Output& view) override
     {
-        const CatalogObject* const object = objectOf(*seen_.objects, view);
+        const CatalogObject* const object = objectOf(*seen_.shown, view);
         if (object == nullptr) return deployed_.omittedRows(view);
         const std::shared_ptr<JobViews> job =
             object->stream == 0 ? cluster_.viewsOf(object->job) : nullptr;
@@ -188,6 +191,7 @@ private:
     struct Seen {
         SharedJobCatalog objects;
         ViewList deployed;
+        SharedJobCatalog shown = {};  // withViewsOfJobs()
         pg::SharedCatalog relations = {};
         ViewList views = {};
     };
@@ -232,9 +236,10 @@ private:
                deployedViews(isOperator_ || !next.objects->objects.empty(), mayWait));
         if (next.objects == seen_.objects && next.deployed == seen_.deployed) return {};
         pg::Catalog relations = pg::catalogOfViews(*next.deployed);
-        describeWithNewViews(*next.objects, relations);
+        next.shown = withViewsOfJobs(next.objects);
+        describeWithNewViews(*next.shown, relations);
         std::vector<sql::Output> views = *next.deployed;
-        for (const CatalogObject& object : next.objects->objects)
+        for (const CatalogObject& object : next.shown->objects)
             if (std::string name = storedNameOf(object); !name.empty())
                 views.emplace_back(shapeOf(object)).name = std::move(name);
         next.relations = std::make_shared<const pg::Catalog>(std::move(relations));
@@ -243,10 +248,10 @@ private:
         return {};
     }
 
-    Status checkExists(std::uint64_t generation, const MayWait& mayWait)
+    Status checkExists(std::uint64_t job, const MayWait& mayWait)
     {
         FS_TRY(const SharedJobCatalog newest, cluster_.current(mayWait));
-        if (newest->ownerOfJob(generation) != nullptr) return {};
+        if (newest->ownerOfJob(job) != nullptr) return {};
         return Error{Errc::kUnavailable, "the view was dropped, or its table truncated"}.withAdvice(
             "repeat the statement");
     }
@@ -260,13 +265,13 @@ private:
         if (!open.job)
             return Error{Errc::kUnavailable, title + " does not run"}.withAdvice(
                 job.since == 0 ? "COMMIT first" : "repeat the statement");
-        open.mayWait = [this, &mayWait, id = job.generation]() -> Status {
+        open.mayWait = [this, &mayWait, id = job.id]() -> Status {
             FS_TRY_STATUS(checkExists(id, mayWait));
             const CatalogEntry now = cluster_.lastStateOf(id);
             if (now.state != nameOf(PartitionState::kFailing)) return mayWait();
             return Error{Errc::kUnavailable, "its job is failing: " + now.problem};
         };
-        const CatalogEntry now = cluster_.lastStateOf(job.generation);
+        const CatalogEntry now = cluster_.lastStateOf(job.id);
         // The read itself fails while the view is in error, and it knows that earlier.
         if (now.problem.empty() ? now.lagMs > kNoticedLagMs : !now.isInError)
             notices_.insert(

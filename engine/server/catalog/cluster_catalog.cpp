@@ -9,7 +9,6 @@ namespace foreshard::catalog {
 namespace {
 
 constexpr Nanos kAskLeaderAgainAfter = 250ms;
-constexpr std::uint32_t kFirstFormatWithCommitLog = 6;
 constexpr char kAwaitingLeader[] = "wait for the cluster's leader";
 
 }  // namespace
@@ -28,8 +27,12 @@ void ClusterCatalog::showRoster(const Roster& roster)
 void ClusterCatalog::showCatalog(SharedJobCatalog catalog)
 {
     const Lock lock(mutex_);
-    catalog_ = std::move(catalog);
+    const SharedJobCatalog before = std::exchange(catalog_, std::move(catalog));
     std::erase_if(views_, [this](const auto& one) { return !catalog_->ownerOfJob(one.first); });
+    for (const auto& [id, views] : views_)
+        if (const CatalogJob& job = catalog_->ownerOfJob(id)->job;
+            job.generation() != before->ownerOfJob(id)->job.generation())
+            views->replaceJob(job.partitions);
     std::erase_if(tables_, [this](const auto& one) {
         return std::ranges::count(catalog_->objects, one.first, &CatalogObject::stream) == 0;
     });
@@ -44,11 +47,10 @@ void ClusterCatalog::showJobs(std::uint64_t listing, std::vector<CatalogEntry> j
     changed_.notify_all();
 }
 
-void ClusterCatalog::receive(std::uint64_t generation, std::uint32_t partition,
-                             const SharedBytes& message)
+void ClusterCatalog::receive(std::uint64_t job, std::uint32_t partition, const SharedBytes& message)
 {
     const Lock lock(mutex_);
-    if (const auto found = views_.find(generation); found != views_.end())
+    if (const auto found = views_.find(job); found != views_.end())
         found->second->replicas().receive(partition, message);
 }
 
@@ -104,10 +106,10 @@ Result<std::vector<CatalogEntry>> ClusterCatalog::jobs(const MayWait& mayWait)
     return jobs_;
 }
 
-CatalogEntry ClusterCatalog::lastStateOf(std::uint64_t generation)
+CatalogEntry ClusterCatalog::lastStateOf(std::uint64_t job)
 {
     const Lock lock(mutex_);
-    const auto found = std::ranges::find(jobs_, generation, &CatalogEntry::generation);
+    const auto found = std::ranges::find(jobs_, job, &CatalogEntry::generation);
     return found == jobs_.end() ? CatalogEntry() : *found;
 }
 
@@ -129,13 +131,13 @@ Result<std::shared_ptr<CommitLog>> ClusterCatalog::commitLog()
     return commitLog_;
 }
 
-Status ClusterCatalog::awaitCommitLogFormat(const MayWait& mayWait)
+Status ClusterCatalog::awaitCurrentFormat(const std::string& task, const MayWait& mayWait)
 {
     Lock lock(mutex_);
-    while (roster_.dataFormat < kFirstFormatWithCommitLog) {
+    while (roster_.dataFormat < kDataFormat) {
         if (const Status waited = mayWait(); !waited.ok())
             return waited.error()
-                .during("rows cannot be written until the cluster has switched its data format")
+                .during(task + " until the cluster has switched its data format")
                 .withAdvice("upgrade all of its machines");
         changed_.wait_for(lock, kAskLeaderAgainAfter);
     }
@@ -157,11 +159,12 @@ Result<std::shared_ptr<PushedTable>> ClusterCatalog::tableOf(const CatalogObject
 std::shared_ptr<JobViews> ClusterCatalog::viewsOf(const CatalogJob& job)
 {
     const Lock lock(mutex_);
-    if (!catalog_ || catalog_->ownerOfJob(job.generation) == nullptr) return nullptr;
-    std::shared_ptr<JobViews>& open = views_[job.generation];
+    const CatalogObject* const owner = catalog_ ? catalog_->ownerOfJob(job.id) : nullptr;
+    if (owner == nullptr) return nullptr;
+    std::shared_ptr<JobViews>& open = views_[job.id];
     if (!open)
         open = std::make_shared<JobViews>(ViewReplicas::Options{
-            job.partitions, host_.viewBytesMax, std::bind_front(host_.askJob, job.generation)});
+            owner->job.partitions, host_.viewBytesMax, std::bind_front(host_.askJob, job.id)});
     return open;
 }
 

@@ -15,7 +15,7 @@ public:
     // Only `prepare` and `retune` may block.
     struct Host {
         std::function<void(CatalogOrder)> order;
-        std::function<void(std::uint64_t generation, std::uint32_t partition, SharedBytes)> askJob;
+        std::function<void(std::uint64_t job, std::uint32_t partition, SharedBytes)> askJob;
         // Checks the job and its servers, and fills in its settings. Returns warnings.
         std::function<Result<std::vector<std::string>>(const JobDefinition&, CatalogJob&)> prepare;
         // Gives a running job the tuningFlags() of the definition.
@@ -31,7 +31,7 @@ public:
     void showRoster(const Roster& roster);
     void showCatalog(SharedJobCatalog catalog);
     void showJobs(std::uint64_t listing, std::vector<CatalogEntry> jobs);
-    void receive(std::uint64_t generation, std::uint32_t partition, const SharedBytes& message);
+    void receive(std::uint64_t job, std::uint32_t partition, const SharedBytes& message);
 
     std::unique_ptr<pg::ChangeSession> openSession(ViewStore& deployed, pg::QueryMemory& memory,
                                                    const std::string& operatorName) override;
@@ -45,12 +45,12 @@ public:
     // As the leader sees them after the call.
     Result<std::vector<CatalogEntry>> jobs(const MayWait& mayWait);
     // As last heard; empty if the job is unknown.
-    CatalogEntry lastStateOf(std::uint64_t generation);
+    CatalogEntry lastStateOf(std::uint64_t job);
 
     Result<std::shared_ptr<TableStreams>> streams();
     Result<std::shared_ptr<CommitLog>> commitLog();
-    // Machines of earlier releases do not read the commit log.
-    Status awaitCommitLogFormat(const MayWait& mayWait);
+    // For what the machines of the previous release cannot read. `task` begins the error.
+    Status awaitCurrentFormat(const std::string& task, const MayWait& mayWait);
     // REQUIRES: the table has a stream, which need not exist yet.
     Result<std::shared_ptr<PushedTable>> tableOf(const CatalogObject& table);
     // Null if the job is not in the current version.
@@ -70,7 +70,7 @@ private:
     std::shared_ptr<TableStreams> streams_;
     std::shared_ptr<CommitLog> commitLog_;                          // of streams_
     std::map<std::uint64_t, std::shared_ptr<PushedTable>> tables_;  // by stream
-    std::map<std::uint64_t, std::shared_ptr<JobViews>> views_;      // by generation
+    std::map<std::uint64_t, std::shared_ptr<JobViews>> views_;      // by job
 };
 
 }  // namespace foreshard::catalog

@@ -4,6 +4,7 @@
 #include "engine/query/lookup/lookup_tables.h"
 #include "engine/query/pipeline/scalar/postgres_functions.h"
 #include "engine/query/pipeline/scalar/type_modifier.h"
+#include "engine/query/pipeline/table/sql_words.h"
 #include "engine/query/pipeline/table/stored_plan.h"
 #include "engine/query/pipeline/table/table_options.h"
 #include "engine/server/catalog/job_replacement.h"
@@ -58,6 +59,20 @@ std::string typeTextOf(sql::DataType type)
     return text;
 }
 
+Status checkJobText(const Token& text, const WrittenOptions& options)
+{
+    for (const WrittenOption& option : options)
+        if (!isJobOption(option.name) || isSqlSetting(option.name))
+            return errorAt(option.value[0], SqlState::kInvalidParameter,
+                           "the option '" + option.name + "' does not apply to a job",
+                           "remove it, or write it as a SET statement in the job");
+    const std::string exposed = sql::optionWithPassword(text.text);
+    if (exposed.empty()) return {};
+    return errorAt(
+        text, SqlState::kInvalidParameter, "the table option '" + exposed + "' contains a password",
+        "write ${NAME} in its place, and set that environment variable on every machine");
+}
+
 class Creation {
 public:
     Creation(StatementReader& in, const StatementScope& scope) : in_(in), scope_(scope)
@@ -71,8 +86,8 @@ public:
         const std::optional<ObjectKind> kind = readObjectKind(in_);
         if (!kind)
             return refusedAt(in_.peek().at, "CREATE " + upperCase(in_.peek().text),
-                             "create a SCHEMA, TABLE, VIEW, MATERIALIZED VIEW, SINK, FUNCTION or "
-                             "SECRET");
+                             "create a SCHEMA, TABLE, VIEW, MATERIALIZED VIEW, SINK, FUNCTION, "
+                             "SECRET or JOB");
         const bool mayExist = in_.accept({"if", "not", "exists"});
         at_ = in_.peek();
         FS_TRY(const ObjectPlace place, scope_.readNewName(in_, *kind));
@@ -86,6 +101,9 @@ public:
         object_.kind = *kind;
         object_.schema = place.schema;
         object_.name = place.name;
+        if (replaces && *kind == ObjectKind::kJob)
+            return refusedAt(at_.at, "replacing a job with a statement",
+                             "use `foreshard deploy --job NAME`, which keeps its state");
         if (replaces && old != nullptr && old->kind == *kind && *kind != ObjectKind::kTable)
             replaced_ = old->id;
         if (old != nullptr && replaced_ == 0)
@@ -143,6 +161,8 @@ private:
                 return readSink();
             case ObjectKind::kFunction:
                 return readFunction();
+            case ObjectKind::kJob:
+                return readJob();
             case ObjectKind::kSecret:
                 break;
         }
@@ -153,6 +173,29 @@ private:
             return {};
         return errorAt(value[0], SqlState::kSyntaxError, "the secret is not one plain string",
                        "write CREATE SECRET name AS 'value'");
+    }
+
+    Status readJob()
+    {
+        FS_TRY_STATUS(readWithClause());
+        FS_TRY_STATUS(in_.expect({"as"}));
+        const Tokens text = in_.takeUntil({});
+        if (text.size() != 2 || text[0].kind != Token::Kind::kString)
+            return errorAt(text[0], SqlState::kSyntaxError, "the job is not one string",
+                           "write CREATE JOB name AS $$ statements $$");
+        FS_TRY_STATUS(checkJobText(text[0], options_));
+        FS_TRY_STATUS(
+            scope_.cluster.awaitCurrentFormat("a job cannot be created", scope_.context.mayWait));
+        object_.definition = sql::withoutComments(text[0].text);
+        object_.options = optionsText(options_);
+        // The position of an error is one in the job's own text.
+        if (const Status planned = planJobChange(scope_, nullptr, object_); !planned.ok()) {
+            Error error = planned.error();
+            error.position = {};
+            return error;
+        }
+        object_.versions.back().sql = text[0].text;
+        return {};
     }
 
     void addCalledFunctions(const Tokens& words)

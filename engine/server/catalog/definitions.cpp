@@ -1,6 +1,7 @@
 #include "engine/server/catalog/definitions.h"
 
 #include "engine/common/base/letter_case.h"
+#include "engine/server/views/view_definitions.h"
 #include "engine/server/views/view_messages.h"
 
 #include <charconv>
@@ -150,6 +151,35 @@ sql::Output shapeOf(const CatalogObject& object)
     return shapes.empty() ? sql::Output() : std::move(shapes.front());
 }
 
+Bytes shapeOfJob(const sql::Plan& plan)
+{
+    Bytes shape;
+    for (const sql::Output& output : plan.outputs)
+        if (output.materialized) shape += encodeView(output);
+    return shape;
+}
+
+SharedJobCatalog withViewsOfJobs(SharedJobCatalog catalog)
+{
+    if (!std::ranges::contains(catalog->objects, ObjectKind::kJob, &CatalogObject::kind))
+        return catalog;
+    const auto all = std::make_shared<JobCatalog>(*catalog);
+    for (const CatalogObject& object : catalog->objects) {
+        if (object.kind != ObjectKind::kJob) continue;
+        sql::Options queries = viewDefinitionsIn(object.definition);
+        // Ids are random, so the next few are free.
+        for (ObjectId id = object.id; const sql::Output& view : decodeViews(object.shape))
+            all->objects.push_back({.id = ++id,
+                                    .kind = ObjectKind::kMaterializedView,
+                                    .schema = object.id,
+                                    .name = view.name,
+                                    .definition = queries[lowerCase(view.name)],
+                                    .shape = encodeView(view),
+                                    .job = {.id = object.job.id, .since = object.job.since}});
+    }
+    return all;
+}
+
 std::string storedNameOf(const CatalogObject& object)
 {
     const bool isStored = object.stream != 0 || object.kind == ObjectKind::kMaterializedView;
@@ -160,7 +190,8 @@ void describeObjects(const JobCatalog& catalog, pg::Catalog& out)
 {
     const ObjectNamer namer = std::bind_front(qualifiedName, std::cref(catalog));
     for (const CatalogObject& object : catalog.objects) {
-        if (object.kind == ObjectKind::kSchema) out.schemas.push_back({object.id, object.name});
+        if (nameGroupOf(object.kind) == ObjectKind::kSchema)
+            out.schemas.push_back({object.id, object.name});
         if (object.kind == ObjectKind::kFunction)
             out.functions.push_back({object.name, createStatementOf(catalog, object)});
         if (nameGroupOf(object.kind) != ObjectKind::kTable || object.kind == ObjectKind::kSink)
@@ -191,6 +222,9 @@ std::string createStatementOf(const JobCatalog& catalog, const CatalogObject& ob
     if (object.kind == ObjectKind::kSchema) return text;
     if (object.kind == ObjectKind::kSecret) return text + " AS '***'";
     if (object.kind == ObjectKind::kFunction) return text + object.definition;
+    if (object.kind == ObjectKind::kJob)
+        return text + (object.options.empty() ? "" : " WITH (" + object.options + ')') + " AS "
+               + inQuotes(object.definition, '\'');
     if (object.kind != ObjectKind::kTable) return text + ' ' + shown(storedClausesOf(object));
     if (!object.definition.empty()) text += " (" + object.definition + ')';
     return object.options.empty() ? text : text + " WITH (" + shown(object.options) + ')';

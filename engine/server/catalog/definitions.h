@@ -43,6 +43,10 @@ struct TableColumns {
 
 // Has no columns if the object has none.
 sql::Output shapeOf(const CatalogObject& object);
+// CatalogObject::shape for the kind kJob.
+Bytes shapeOfJob(const sql::Plan& plan);
+// Adds the views of the objects of that kind, each as a materialized view with that object's job.
+SharedJobCatalog withViewsOfJobs(SharedJobCatalog catalog);
 // The name of its rows in a ChangeSession; empty if they are not stored.
 std::string storedNameOf(const CatalogObject& object);
 // Adds the schemas, tables, views and functions.

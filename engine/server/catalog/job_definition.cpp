@@ -71,6 +71,7 @@ public:
     Result<JobDefinition> write()
     {
         const CatalogObject& last = *objects_.back();
+        if (last.kind == ObjectKind::kJob) return ofFile(last);
         job_.sql = kJobDialect;
         if (last.kind != ObjectKind::kTable) FS_TRY_STATUS(takeJobOptions(last));
         for (const CatalogObject* const object : objects_) {
@@ -91,6 +92,26 @@ public:
     }
 
 private:
+    Result<JobDefinition> ofFile(const CatalogObject& object)
+    {
+        FS_TRY_STATUS(takeJobOptions(object));
+        job_.sql = object.definition;
+        job_.isWrittenByUser = true;
+        addOtherWriters(object);
+        return std::move(job_);
+    }
+
+    void addOtherWriters(const CatalogObject& writer)
+    {
+        for (const CatalogObject& other : catalog_.objects) {
+            if (other.kind != ObjectKind::kSink && other.kind != ObjectKind::kJob) continue;
+            if (other.schema == writer.schema && other.name == writer.name)
+                job_.replacedStream = other.job.sinkStream;
+            else
+                job_.otherWriters[other.job.sinkStream] = catalog_.titleOf(other);
+        }
+    }
+
     std::string nameOf(const CatalogObject& object) const
     {
         return object.kind == ObjectKind::kSecret ? inQuotes(object.definition, '\'')
@@ -127,9 +148,10 @@ private:
     Status takeRewrite(const CatalogObject& object, const std::string& value)
     {
         job_.rewrites = value == "true";
-        if (object.kind == ObjectKind::kSink && (job_.rewrites || value == "false")) return {};
+        if (object.kind != ObjectKind::kMaterializedView && (job_.rewrites || value == "false"))
+            return {};
         return Error{Errc::kInvalid, "the option rewrite is invalid"}.withAdvice(
-            "use true or false, and only for a sink");
+            "use true or false, and only for a sink or a job");
     }
 
     Status addTable(const CatalogObject& table)
@@ -161,13 +183,7 @@ private:
 
     Status addSink(const CatalogObject& sink)
     {
-        for (const CatalogObject& other : catalog_.objects) {
-            if (other.kind != ObjectKind::kSink) continue;
-            if (other.schema == sink.schema && other.name == sink.name)
-                job_.replacedStream = other.job.sinkStream;
-            else
-                job_.otherWriters[other.job.sinkStream] = catalog_.titleOf(other);
-        }
+        addOtherWriters(sink);
         FS_TRY(WrittenOptions options, readOptions(tokensOf(sink.options)));
         std::erase_if(options, [](const WrittenOption& one) { return isJobOption(one.name); });
         if (sink.target.empty())
@@ -193,6 +209,8 @@ std::vector<std::string> tuningFlags()
     return {"latency-budget", "max-rejects", "on-bad-change", "policy", "state-memory"};
 }
 
+bool isSqlSetting(const std::string& name) { return std::ranges::contains(kSqlSettings, name); }
+
 bool isJobOption(const std::string& name)
 {
     return name == "partitions" || name == "rewrite" || std::ranges::count(kSqlSettings, name) > 0
@@ -216,7 +234,7 @@ Result<JobDefinition> JobDefinition::of(const JobCatalog& catalog, const Catalog
 Result<SqlJob> JobDefinition::compile() const
 {
     Result<SqlJob> job = compileSqlJob(sql);
-    if (job.ok()) return job;
+    if (job.ok() || isWrittenByUser) return job;
     return job.error().withoutPosition();
 }
 

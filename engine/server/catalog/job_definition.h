@@ -13,6 +13,8 @@ inline constexpr char kJobDialect[] = "SET dialect = 'postgresql';\n";
 std::vector<std::string> tuningFlags();
 // Whether an option of a materialized view or sink belongs to its job, and not to a connector.
 bool isJobOption(const std::string& name);
+// Whether the job gets that option as a SET statement.
+bool isSqlSetting(const std::string& name);
 std::string jobOptionNames();
 
 struct JobDefinition {
@@ -21,10 +23,11 @@ struct JobDefinition {
     static Result<JobDefinition> of(const JobCatalog& catalog, const CatalogObject& object,
                                     const TableStreams* streams, std::uint64_t generation);
 
-    // Errors have no position, because the user has not written this text.
+    // Errors have no position unless the user has written this text.
     Result<SqlJob> compile() const;
 
     std::string sql = {};
+    bool isWrittenByUser = false;
     std::map<std::string, std::string> flags = {};  // of `foreshard run`, without the dashes
     std::uint32_t partitions = 1;
     std::map<std::string, std::uint64_t> streams = {};  // by the tables' names in `sql`

@@ -14,7 +14,7 @@ Result<JobDefinition> definitionLike(const StatementScope& scope, const CatalogO
     const auto streams = scope.cluster.streams();
     object.id = replaced.id;
     return JobDefinition::of(scope.catalog, object, streams.ok() ? streams->get() : nullptr,
-                             replaced.job.generation);
+                             replaced.job.id);
 }
 
 bool differOnlyInSpelling(const std::string& a, const std::string& b)

@@ -13,6 +13,13 @@ public:
     }
 
     ViewReplicas& replicas() { return replicas_; }
+    // For the job's next generation.
+    void replaceJob(std::uint32_t partitions)
+    {
+        replicas_.replaceJob(partitions);
+        const std::lock_guard lock(mutex_);
+        copied_.clear();
+    }
     // Returns when the copy has the results of so many messages of each source table, and with
     // `awaitsSeeds` those of empty tables. False: other input has kept the job's shuffles busy, so
     // that is not certain.

@@ -11,8 +11,8 @@ Result<ObjectKind> expectKind(StatementReader& in)
 {
     if (const std::optional<ObjectKind> kind = readObjectKind(in)) return *kind;
     return sql::planner::refusedAt(in.peek().at, "this kind of object",
-                                   "name a SCHEMA, TABLE, VIEW, MATERIALIZED VIEW, SINK, FUNCTION "
-                                   "or SECRET");
+                                   "name a SCHEMA, TABLE, VIEW, MATERIALIZED VIEW, SINK, FUNCTION, "
+                                   "SECRET or JOB");
 }
 
 // Null after IF EXISTS if there is none.
@@ -47,7 +47,7 @@ Status replaceStream(ObjectId id, const std::string& task, const Token& at,
                 at, SqlState::kDependentObjects,
                 "cannot " + task + ": " + before->titleOf(*reader) + " has delivered its rows",
                 "drop the sink first");
-        if (reader->job.generation != 0)
+        if (reader->job.id != 0)
             FS_TRY_STATUS(scope.planJob(after, replaced.emplace_back(*reader)));
     }
     return scope.edit([replaced, old](JobCatalog& catalog) -> Status {
@@ -116,9 +116,8 @@ Status showJobs(const StatementScope& scope, pg::Cursor& cursor)
     for (const CatalogEntry& job : states)
         if (job.kind == kDeployedKind) add(job, job.machines.size());
     for (const CatalogObject* const object : scope.catalog.listed()) {
-        if (object->job.generation == 0) continue;
-        const auto found =
-            std::ranges::find(states, object->job.generation, &CatalogEntry::generation);
+        if (object->job.id == 0) continue;
+        const auto found = std::ranges::find(states, object->job.id, &CatalogEntry::generation);
         CatalogEntry job =
             found != states.end() ? *found : CatalogEntry{.name = {}, .state = "starting"};
         job.name = scope.catalog.fullName(*object);
@@ -150,7 +149,7 @@ Status showVersions(StatementReader& in, const StatementScope& scope, pg::Cursor
     const Token& at = in.peek();
     FS_TRY(const CatalogObject* const object, scope.readObject(in, ObjectKind::kTable));
     FS_TRY_STATUS(in.expectEnd());
-    if (object->job.generation == 0)
+    if (object->job.id == 0)
         return errorAt(at, SqlState::kWrongObjectType,
                        scope.catalog.titleOf(*object) + " has no job, and so no versions",
                        "name a materialized view or a sink");

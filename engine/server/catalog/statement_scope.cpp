@@ -2,6 +2,7 @@
 
 #include "engine/common/base/letter_case.h"
 #include "engine/common/env/real/system_random.h"
+#include "engine/server/catalog/definitions.h"
 #include "engine/server/views/view_messages.h"
 
 namespace foreshard::catalog {
@@ -29,11 +30,12 @@ Error unknownObject(const std::vector<std::string>& parts, ObjectKind kind, cons
 Result<std::vector<ObjectId>> schemasOf(const std::vector<std::string>& parts, ObjectKind kind,
                                         const pg::NameScope& names, const Token& at)
 {
-    if (parts.size() > (kind == ObjectKind::kSchema ? 1U : 3U)
+    const bool isSchema = nameGroupOf(kind) == ObjectKind::kSchema;
+    if (parts.size() > (isSchema ? 1U : 3U)
         || (parts.size() == 3 && !sameName(parts[0], names.database)))
         return errorAt(at, SqlState::kSyntaxError, "the name is not in database " + names.database,
                        "omit its first part");
-    if (kind == ObjectKind::kSchema) return std::vector<ObjectId>{0};
+    if (isSchema) return std::vector<ObjectId>{0};
     const bool isInPublic = nameGroupOf(kind) != ObjectKind::kTable;
     std::vector<ObjectId> schemas;
     for (const std::string& name : parts.size() > 1 ? std::vector{parts[parts.size() - 2]}
@@ -90,7 +92,7 @@ Status StatementScope::checkUnreserved(const ObjectPlace& place, ObjectKind kind
                                        const Token& at) const
 {
     const pg::Schema* const schema =
-        kind == ObjectKind::kSchema ? names().schemaNamed(place.name) : nullptr;
+        nameGroupOf(kind) == ObjectKind::kSchema ? names().schemaNamed(place.name) : nullptr;
     if (schema != nullptr && catalog.find(schema->oid) == nullptr)
         return errorAt(at, SqlState::kDuplicateSchema,
                        "schema \"" + schema->name + "\" belongs to the server", "use another name");
@@ -98,8 +100,10 @@ Status StatementScope::checkUnreserved(const ObjectPlace& place, ObjectKind kind
                                          ? relations.relationNamed(place.schema, place.name)
                                          : nullptr;
     if (view == nullptr || catalog.find(view->oid) != nullptr) return {};
+    const CatalogObject* const job = catalog.find(place.schema);
     return errorAt(at, SqlState::kDuplicateTable,
-                   "view \"" + view->name + "\" belongs to the deployed job",
+                   "view \"" + view->name + "\" belongs to "
+                       + (job != nullptr ? catalog.titleOf(*job) : "the deployed job"),
                    "change that job with `foreshard deploy`, or use another name");
 }
 
@@ -133,9 +137,8 @@ Status StatementScope::planJob(const JobCatalog& within, CatalogObject& object) 
     SystemRandom random;
     CatalogJob job{random.next() | 1U, random.next() | 1U};
     const auto streams = cluster.streams();
-    FS_TRY(
-        JobDefinition definition,
-        JobDefinition::of(within, object, streams.ok() ? streams->get() : nullptr, job.generation));
+    FS_TRY(JobDefinition definition,
+           JobDefinition::of(within, object, streams.ok() ? streams->get() : nullptr, job.id));
     FS_TRY(const SqlJob compiled, definition.compile());
     if (const auto& settings = context.settings.values(); settings.contains("replaces_job"))
         definition.restoredGeneration =
@@ -151,6 +154,7 @@ Status StatementScope::planJob(const JobCatalog& within, CatalogObject& object) 
     std::ranges::for_each(warnings, context.notice);
     if (object.kind == ObjectKind::kMaterializedView)
         object.shape = encodeView(compiled.plan.outputs.front());
+    if (object.kind == ObjectKind::kJob) object.shape = shapeOfJob(compiled.plan);
     object.job = std::move(job);
     return {};
 }

@@ -208,7 +208,7 @@ Status Transaction::storeRows(const JobCatalog& catalog, const MayWait& mayWait)
         }
     }
     if (changes.empty()) return {};
-    FS_TRY_STATUS(cluster_.awaitCommitLogFormat(mayWait));
+    FS_TRY_STATUS(cluster_.awaitCurrentFormat("rows cannot be written", mayWait));
     FS_TRY(const std::shared_ptr<CommitLog> log, cluster_.commitLog());
     const auto tag = static_cast<std::uint32_t>(SystemRandom().next() | 1U);
     FS_TRY(const auto totals, commitChanges(*log, std::move(changes), tag, mayWait));

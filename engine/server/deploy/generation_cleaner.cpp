@@ -23,7 +23,8 @@ GenerationCleaner::GenerationCleaner(const CoordinatorPort& port, const VersionL
 
 std::optional<TaskOrder> GenerationCleaner::nextOrder()
 {
-    const Roster& roster = port_.keeper.roster();
+    const Roster& roster = port_.job();
+    if (roster.job != 0) return std::nullopt;  // the catalog lists the job's expired generations
     if (port_.view.now() < nextOrderAt_ || roster.change.step != GenerationStep::kNone)
         return std::nullopt;
     nextOrderAt_ = port_.view.now() + port_.view.stretch(kRepeatCleanUpOrder);

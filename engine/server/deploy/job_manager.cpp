@@ -103,8 +103,10 @@ private:
 
 class JobManager final : public CoordinatorService {
 public:
-    explicit JobManager(CoordinatorPort port)
-        : port_(std::move(port)), versions_(port_.log.state()), hasNoJob_(roster().awaitsJob)
+    JobManager(CoordinatorPort port, std::optional<JobVersion> first)
+        : port_(std::move(port)),
+          versions_(port_.log.state(), std::move(first)),
+          hasNoJob_(roster().awaitsJob)
     {
         const auto& blobs = port_.log.state().blobs;
         if (const auto blob = blobs.find(kJobTaskKey); blob != blobs.end()) {
@@ -179,7 +181,7 @@ private:
         Command command;
     };
 
-    const Roster& roster() const { return port_.keeper.roster(); }
+    const Roster& roster() const { return port_.job(); }
     bool isRunning() const { return task_.shown.state == JobTaskState::kRunning; }
 
     BytesView stop() const
@@ -213,7 +215,7 @@ private:
         for (BlobWritten& blob : blobs)
             store(std::move(blob));
         const JobVersion& version = versions_.current().shown;
-        if (version.number > 1 || isRunning())
+        if (versions_.all().size() > 1 || isRunning())
             port_.note(
                 {EventSeverity::kInfo, EventCode::kJobChanged,
                  "version " + std::to_string(version.number) + " of the job: " + version.summary});
@@ -459,7 +461,13 @@ private:
 
 std::unique_ptr<CoordinatorService> makeJobManager(const CoordinatorPort& port)
 {
-    return std::make_unique<JobManager>(port);
+    return std::make_unique<JobManager>(port, std::nullopt);
+}
+
+std::unique_ptr<CoordinatorService> makeCatalogJobManager(const JobVersion& first,
+                                                          const CoordinatorPort& port)
+{
+    return std::make_unique<JobManager>(port, first);
 }
 
 std::unique_ptr<CoordinatorService> makeNoJobGate(const CoordinatorPort& port)

@@ -10,6 +10,9 @@ inline constexpr char kOperatorStop[] = "stop-by-operator";
 
 // Must be the last service, because it corrects the status.
 std::unique_ptr<CoordinatorService> makeJobManager(const CoordinatorPort& port);
+// The same for a job of the catalog, which has recorded the version with which the job began.
+std::unique_ptr<CoordinatorService> makeCatalogJobManager(const JobVersion& first,
+                                                          const CoordinatorPort& port);
 // For a cluster without a job: refuses the commands that need one. Must be the first service.
 std::unique_ptr<CoordinatorService> makeNoJobGate(const CoordinatorPort& port);
 

@@ -1,5 +1,6 @@
 #include "engine/server/deploy/version_log.h"
 
+#include "engine/cluster/jobs/job_catalog.h"
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/query/pipeline/table/sql_words.h"
 #include "engine/query/pipeline/table/stored_plan.h"
@@ -7,11 +8,13 @@
 
 #include <set>
 #include <sstream>
+#include <zstd.h>
 
 namespace foreshard {
 namespace {
 
 constexpr char kVersionsKey[] = "job/versions";
+constexpr char kPackedVersionsKey[] = "job/versions.zst";
 
 using SettingValues = std::map<std::string, std::vector<std::string>>;
 
@@ -26,6 +29,15 @@ BytesView blobOf(const ControlState& state, const std::string& key)
 {
     const auto found = state.blobs.find(key);
     return found == state.blobs.end() ? BytesView() : BytesView(found->second);
+}
+
+// Empty if the frame is missing or damaged.
+Bytes unpackedVersions(BytesView frame)
+{
+    Bytes plain(VersionLog::kVersionsMax * 3 * BlobWritten::kValueBytesMax, '\0');
+    const std::size_t size =
+        ZSTD_decompress(plain.data(), plain.size(), frame.data(), frame.size());
+    return ZSTD_isError(size) != 0 ? Bytes() : plain.substr(0, size);
 }
 
 SettingValues valuesOf(const Bytes& settings)
@@ -73,13 +85,30 @@ std::string queryOfSettings(const Bytes& settings)
     return query.empty() ? std::string() : query.back();
 }
 
-VersionLog::VersionLog(const ControlState& state)
+VersionLog::VersionLog(const ControlState& state, std::optional<JobVersion> first)
+    : first_(std::move(first))
 {
-    auto stored = decodeFields<std::vector<StoredVersion>>(blobOf(state, kVersionsKey));
+    auto stored = decodeFields<std::vector<StoredVersion>>(
+        first_ ? unpackedVersions(blobOf(state, kPackedVersionsKey))
+               : Bytes(blobOf(state, kVersionsKey)));
     if (stored.ok()) versions_ = std::move(*stored);
+    if (first_) return;
     for (StoredVersion& version : versions_) {
         version.settings = blobOf(state, versionKey("settings", version));
         version.shown.sql = blobOf(state, versionKey("sql", version));
+    }
+}
+
+BlobWritten VersionLog::packed()
+{
+    FS_CHECK(!versions_.empty());
+    for (;; versions_.erase(versions_.begin())) {
+        const Bytes plain = encodeFields(versions_);
+        Bytes frame(BlobWritten::kValueBytesMax, '\0');
+        const std::size_t size =
+            ZSTD_compress(frame.data(), frame.size(), plain.data(), plain.size(), 3);
+        if (ZSTD_isError(size) == 0) return {kPackedVersionsKey, frame.substr(0, size)};
+        if (versions_.size() == 1) return {kPackedVersionsKey, {}};
     }
 }
 
@@ -87,7 +116,7 @@ std::vector<BlobWritten> VersionLog::follow(const Roster& roster, const ControlS
                                             const StoredTask& task, WallMillis now)
 {
     const StoredVersion& last = current();
-    if (roster.awaitsJob || roster.settings.size() > BlobWritten::kValueBytesMax
+    if (roster.awaitsJob || (!first_ && roster.settings.size() > BlobWritten::kValueBytesMax)
         || (last.generation == roster.generation && last.settings == roster.settings))
         return {};
     StoredVersion next{.shown = {last.shown.number + 1, now, "command line", {}, roster.partitions},
@@ -111,8 +140,10 @@ std::vector<BlobWritten> VersionLog::follow(const Roster& roster, const ControlS
         for (StoredVersion& version : versions_)
             if (version.generation == last.generation) version.cut = cutOfSwitch(state, roster);
     }
+    if (first_ && versions_.empty()) next.shown = *first_;
     versions_.push_back(next);
     if (versions_.size() > kVersionsMax) versions_.erase(versions_.begin());
+    if (first_) return {packed()};
     std::vector<StoredVersion> index = versions_;
     for (StoredVersion& version : index) {
         version.settings.clear();
@@ -129,6 +160,7 @@ std::vector<BlobWritten> VersionLog::reword(const ControlState& state)
     if (versions_.empty() || sql::withoutComments(written) != queryOfSettings(current().settings))
         return {};
     versions_.back().shown.sql = written;
+    if (first_) return {packed()};
     return {{versionKey("sql", current()), Bytes(written)}};
 }
 
@@ -164,7 +196,7 @@ const StoredVersion* VersionLog::oldestExpired(std::uint32_t after) const
     std::set<std::uint64_t> generations;
     for (auto version = versions_.rbegin(); version != versions_.rend(); ++version) {
         const bool isLastOfGeneration = generations.insert(version->generation).second;
-        if (isLastOfGeneration && generations.size() > kGenerationsKept + 1
+        if (isLastOfGeneration && generations.size() > JobCatalog::kGenerationsKept + 1
             && version->shown.number > after)
             oldest = &*version;
     }

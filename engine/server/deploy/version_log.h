@@ -14,10 +14,10 @@ inline constexpr char kDeployedSqlKey[] = "job/sql";
 class VersionLog {
 public:
     static constexpr std::size_t kVersionsMax = 20;
-    // So many earlier generations are kept as savepoints.
-    static constexpr std::size_t kGenerationsKept = 3;
 
-    explicit VersionLog(const ControlState& state);
+    // `first`: of a job of the catalog. The control log has too few keys for the versions of all
+    // those jobs, so each gets one blob, and keeps as many as fit.
+    explicit VersionLog(const ControlState& state, std::optional<JobVersion> first = {});
 
     // Adds a version if the roster has another job, and returns the blobs to write, in order.
     // `task`: the newest one.
@@ -37,6 +37,9 @@ public:
     const StoredVersion* oldestExpired(std::uint32_t after) const;
 
 private:
+    BlobWritten packed();
+
+    std::optional<JobVersion> first_;
     std::vector<StoredVersion> versions_;
     StoredVersion none_;
 };

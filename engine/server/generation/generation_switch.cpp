@@ -136,7 +136,7 @@ private:
 
     void deleteAbandoned(const GenerationNote& note) const
     {
-        dropLeftSlots(next_, slotsOfAbandoned({folder_, cluster_.folder.path}, note.generation));
+        dropLeftSlots(next_, slotsOfAbandoned({folder_, cluster_.folder.home()}, note.generation));
         const Status deleted = note.deleteGeneration(old_);
         if (deleted.ok()) return;
         cluster_.say(deleted.error().message);

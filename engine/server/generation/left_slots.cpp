@@ -1,11 +1,7 @@
 #include "engine/server/generation/left_slots.h"
 
-#include "engine/connectors/format/database_changes.h"
-#include "engine/connectors/postgres/replication_slots.h"
-#include "engine/connectors/postgres/table_address.h"
-#include "engine/server/generation/logged_position.h"
-#include "engine/server/host/pipeline_options.h"
-#include "engine/server/machine/blocking_calls.h"
+#include "engine/server/partition/job_slots.h"
+#include "engine/server/partition/logged_position.h"
 #include "engine/server/partition/partition_options.h"
 
 #include <algorithm>
@@ -13,41 +9,11 @@
 namespace foreshard {
 namespace {
 
-// The only one that reads databases.
-constexpr std::uint32_t kDatabasePartition = 0;
-
-std::vector<cdc::TableAddress> databaseTablesOf(const RunWords& words)
-{
-    std::vector<cdc::TableAddress> tables;
-    const Result<std::vector<std::string>> uris = sourceUrisOf(words);
-    if (!uris.ok()) return tables;
-    for (const std::string& uri : *uris) {
-        if (!uri.starts_with(kDatabaseLogPrefix)) continue;
-        if (auto table = cdc::TableAddress::parse(uri); table.ok()) tables.push_back(*table);
-    }
-    return tables;
-}
-
 Result<std::vector<LeftSlot>> slotsAt(const Result<LoggedPosition>& logged, const JobEdit* edit)
 {
     if (!logged.ok()) return logged.error();
     return findLeftSlots(logged->schema, logged->position,
                          edit != nullptr ? edit->tables : decltype(edit->tables)());
-}
-
-// A stored address has no password, so one of the two jobs supplies the login.
-Status dropWithLogin(const NextGeneration& next, const LeftSlot& slot)
-{
-    FS_TRY(const cdc::TableAddress stored, cdc::TableAddress::parse(slot.source));
-    PostgresSettings server = stored.server;
-    for (const RunWords* const words : {&next.cluster.words, &next.words})
-        for (const cdc::TableAddress& table : databaseTablesOf(*words))
-            if (publicConninfo(table.server) == publicConninfo(stored.server))
-                server = table.server;
-    cdc::Session session;
-    FS_TRY_STATUS(session.open(server));
-    // Its worker may still be ending.
-    return repeatWhile({Errc::kBusy}, [&] { return cdc::dropSlot(session, slot.name); });
 }
 
 }  // namespace
@@ -57,7 +23,9 @@ void noteLeftSlots(NextGeneration& next, ChangePlan& plan)
     if ((plan.edit && !plan.edit->changesTables()) || databaseTablesOf(next.cluster.words).empty())
         return;
     const auto slots =
-        slotsAt(LoggedPosition::ofPartition(next.cluster, kDatabasePartition), plan.edit.get());
+        slotsAt(LoggedPosition::ofPartition(next.cluster.folder, next.cluster.here.roster,
+                                            next.cluster.words, kDatabasePartition),
+                plan.edit.get());
     // A damaged log must not prevent the reprocessing that replaces it.
     if (slots.ok())
         next.leftSlots = *slots;
@@ -83,7 +51,7 @@ std::vector<LeftSlot> slotsOfAbandoned(const MachineFolder& folder, std::uint64_
 void dropLeftSlots(const NextGeneration& next, const std::vector<LeftSlot>& slots)
 {
     for (const LeftSlot& slot : slots) {
-        const Status dropped = dropWithLogin(next, slot);
+        const Status dropped = dropSlotWithLogin(slot, {&next.cluster.words, &next.words});
         if (dropped.ok())
             next.cluster.say("dropped replication slot " + slot.name);
         else if (dropped.error().code != Errc::kNotFound)

@@ -16,10 +16,10 @@
 #include "engine/server/backup/source_proof.h"
 #include "engine/server/catalog/sink_destination.h"
 #include "engine/server/generation/generation_switch.h"
-#include "engine/server/generation/logged_position.h"
 #include "engine/server/host/number_forms.h"
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/machine/cluster_client.h"
+#include "engine/server/partition/logged_position.h"
 #include "engine/server/partition/partition_options.h"
 
 #include <filesystem>
@@ -72,7 +72,8 @@ Result<ReadPositions> readPositionsOf(const ClusterBackup& cluster)
     const StreamSchema& schema = job.edge.schema;
     std::vector<SourcePosition> logged;
     for (std::uint32_t i = 0; i < partitionCountOf(cluster.here.roster); ++i) {
-        FS_TRY(const LoggedPosition one, LoggedPosition::ofPartition(cluster, i));
+        FS_TRY(const LoggedPosition one,
+               LoggedPosition::ofPartition(cluster.folder, cluster.here.roster, cluster.words, i));
         logged.push_back(one.position);
     }
     FS_TRY(const std::vector<SourcePosition> joint, jointPositions(schema, logged));

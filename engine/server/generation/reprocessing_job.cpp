@@ -37,6 +37,7 @@ Result<ReprocessingJob> ReprocessingJob::start(const GenerationWork& preparation
     Roster& own = made.roster_;
     own.cluster = next.generation;
     own.version = next.version;
+    if (next.job != 0) own.job = next.generation;
     own.machines = withOnlyNode({preparation.stop.here.self}, preparation.stop.here.self.name);
     own.nextMember = next.nextMember;
     own.dataFormat = next.dataFormat;
@@ -67,7 +68,8 @@ Result<std::optional<ClusterSnapshot>> ReprocessingJob::look()
 {
     if (preparation_->isAbandoned)
         return Error{Errc::kStale, "the leader has abandoned the change: repeat the command"};
-    Result<ClusterSnapshot> status = askStatus(folder_, 2s, kReprocessingJob);
+    Result<ClusterSnapshot> status =
+        askStatus(folder_, 2s, roster_.job == 0 ? kReprocessingJob : "");
     const auto now = std::chrono::steady_clock::now();
     if (status.ok()) heardAt_ = now;
     if (!status.ok() && now - heardAt_ > std::max(preparation_->stop.patience, kLeaderSilenceMin))

@@ -21,7 +21,7 @@ public:
 
 private:
     explicit ReprocessingJob(const GenerationWork& preparation)
-        : preparation_(&preparation), folder_{preparation.stop.to, preparation.stop.folder.path}
+        : preparation_(&preparation), folder_{preparation.stop.to, preparation.stop.folder.home()}
     {
     }
     Status askLeaderTo(JobAction action) const;

@@ -73,7 +73,7 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
         return *answered;
     };
     const Bytes question =
-        encodeMachineMessage({kProtocol, roster.cluster, RosterAsked{id, wish, kDataFormat}});
+        encodeMachineMessage({kProtocol, roster.cluster, RosterAsked{.id = id, .wish = wish, .job = roster.job}});
     FS_TRY(const std::optional<RosterAnswered> answered,
            ask<RosterAnswered>({keys.path}, dials, question, patience, read));
     if (!answered) {
@@ -113,7 +113,8 @@ Result<Membership> joinCluster(const MachineFolder& folder, const Token& token, 
 Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience,
                                   const std::string& job)
 {
-    return askStatusAt(folder.localEndpoint(), {}, patience, job);
+    return askStatusAt(folder.localEndpoint(), {}, patience,
+                       job.empty() ? folder.jobAddress() : job);
 }
 
 Status tellLeader(const MachineFolder& folder, const Command& command, Nanos patience)

@@ -15,7 +15,7 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
 // `machine` gets its key here, unless it has one.
 Result<Membership> joinCluster(const MachineFolder& folder, const Token& token, Machine machine,
                                Nanos patience);
-// By way of the `serve` that runs in the folder. An empty `job` is the deployed one. kTimeout.
+// By way of the `serve` that runs in the folder. An empty `job` is the folder's own. kTimeout.
 Result<ClusterSnapshot> askStatus(const MachineFolder& folder, Nanos patience,
                                   const std::string& job = {});
 // Likewise, for a command that may be repeated. Repeats it while the leader answers kBusy.

@@ -1,5 +1,6 @@
 #include "engine/server/machine/machine_folder.h"
 
+#include "engine/cluster/membership/generation_change.h"
 #include "engine/server/host/wire_keys.h"
 #include "engine/common/base/hex.h"
 #include "engine/cluster/etcd/etcd_mark.h"
@@ -125,6 +126,14 @@ Result<Membership> MachineFolder::read() const
                   "--data"};
     const Machine machine = *self;
     return Membership{std::move(roster), machine};
+}
+
+std::string MachineFolder::jobAddress() const
+{
+    if (machinePath.empty()) return {};
+    const Result<Membership> here = read();
+    // No job has this address, whereas an empty one would be the deployed job's.
+    return here.ok() ? jobAddressOf(here->roster.job) : "#";
 }
 
 Status MachineFolder::keep(const Roster& roster) const

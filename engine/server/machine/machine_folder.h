@@ -37,6 +37,8 @@ struct MachineFolder {
     Result<std::string> ensureKey() const;  // the same, whatever files it has
     // kInvalid: it is of no machine, or of one that has left. kCorrupt.
     Result<Membership> read() const;
+    // The Command::job of the job in this folder.
+    std::string jobAddress() const;
     // And lets its machines in.
     Status keep(const Roster& roster) const;
     // Moves the cluster's control log into a folder of its own, and leaves a copy for the job of an

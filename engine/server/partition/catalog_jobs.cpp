@@ -9,8 +9,12 @@
 #include "engine/dataflow/shuffle/partitioned_job.h"
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/query/pipeline/table/stored_plan.h"
+#include "engine/server/catalog/definitions.h"
 #include "engine/server/config/config_line.h"
 #include "engine/server/host/pipeline_options.h"
+#include "engine/server/partition/job_slots.h"
+#include "engine/server/partition/logged_position.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/server_trials.h"
 #include "engine/server/partition/sink_rewrite.h"
@@ -69,9 +73,6 @@ Status checkSources(const RunWords& words, const StreamSchema& schema, const Cat
     for (std::size_t i = 0; i < uris.size(); ++i) {
         if (job.streams.at(i) != 0) continue;
         const std::string name = "source " + sourceText(schema, i);
-        if (uris[i].starts_with("zmq:"))
-            return Error{Errc::kUnsupported, name + ": only the deployed job accepts producers"}
-                .withAdvice("create a table without a connector, and INSERT or POST its rows");
         FS_TRY(const SourceUri uri, parseSourceUri(sourceText(schema, i)));
         if (uri.kind == SourceKind::kServer) FS_TRY_STATUS(testSource(uris[i]).during(name));
         FS_TRY_STATUS(checkSourceFile(uri, words, machine).during(name));
@@ -95,6 +96,7 @@ Status dropReplicationSlots(const RunWords& words, std::uint64_t generationsXor 
     for (const std::string& uri : uris) {
         if (!uri.starts_with(kDatabaseLogPrefix)) continue;
         FS_TRY(const cdc::TableAddress table, cdc::TableAddress::parse(uri));
+        if (table.options.slot.empty()) continue;
         cdc::Session session;
         FS_TRY_STATUS(session.open(table.server));
         const std::string slot = slotOfOtherJob(table.options.slot, generationsXor);
@@ -105,7 +107,35 @@ Status dropReplicationSlots(const RunWords& words, std::uint64_t generationsXor 
     return {};
 }
 
+// Only the job's log has the names of the slots that its tables do not name.
+Status dropUnnamedSlots(const MachineFolder& folder, const Roster& roster, const RunWords& words)
+{
+    const auto isUnnamed = [](const cdc::TableAddress& one) { return one.options.slot.empty(); };
+    if (std::ranges::none_of(databaseTablesOf(words), isUnnamed)) return {};
+    FS_TRY(const LoggedPosition logged,
+           LoggedPosition::ofPartition(folder, roster, words, kDatabasePartition));
+    FS_TRY(const std::vector<LeftSlot> slots, findLeftSlots(logged.schema, logged.position, {}));
+    for (const LeftSlot& slot : slots)
+        if (const Status dropped = dropSlotWithLogin(slot, {&words});
+            !dropped.ok() && dropped.error().code != Errc::kNotFound)
+            return dropped.error().during("drop replication slot " + slot.name);
+    return {};
+}
+
 }  // namespace
+
+void describeCatalogJob(const MachineOptions& machine, CatalogObject& object)
+{
+    const Result<RunWords> words = machine.readSettings(object.job.settings);
+    const Result<sql::Plan> plan = words.ok() ? sql::decodePlan(words->storedPlan) : words.error();
+    if (!plan.ok()) return machine.log(LogLevel::kWarning, "machine: " + plan.error().message);
+    if (object.job.partitions > 1)
+        object.job.stages =
+            std::max(object.job.stages, static_cast<std::uint32_t>(plan->stages.size() + 1));
+    if (object.kind != ObjectKind::kJob) return;
+    object.definition = words->sql;
+    object.shape = catalog::shapeOfJob(*plan);
+}
 
 Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine,
                                                    catalog::JobDefinition definition,
@@ -137,8 +167,7 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
         job.stages = static_cast<std::uint32_t>(description.stages.size() + 1);
     if (definition.restoredGeneration == 0) return answers.warnings;
     // A slot that is in use stays.
-    const Status dropped =
-        dropReplicationSlots(words, job.generation ^ definition.restoredGeneration);
+    const Status dropped = dropReplicationSlots(words, job.id ^ definition.restoredGeneration);
     if (!dropped.ok()) answers.warnings.push_back(dropped.error().message);
     return answers.warnings;
 }
@@ -170,13 +199,15 @@ Status deleteDroppedStorage(const MachineOptions& machine, const DroppedStorage&
         FS_TRY_STATUS(streams->remove(storage.stream));
     }
     const CatalogJob& job = storage.job;
-    if (job.generation == 0) return {};
+    if (job.id == 0) return {};
+    const bool readsDatabase = job.settings.contains("postgres-cdc");
+    FS_TRY(const RunWords words, readsDatabase ? machine.readSettings(job.settings) : RunWords());
+    if (readsDatabase)
+        FS_TRY_STATUS(dropUnnamedSlots(machine.folder, rosterOfJob(roster, job), words));
     std::vector<std::uint32_t> stages(job.stages);
     std::iota(stages.begin(), stages.end(), 0U);
-    FS_TRY_STATUS(deleteJobStorage(roster, job.generation, job.partitions, stages));
-    if (job.settings.find("postgres-cdc") == Bytes::npos) return {};
-    FS_TRY(const RunWords words, machine.readSettings(job.settings));
-    return dropReplicationSlots(words);
+    FS_TRY_STATUS(deleteJobStorage(roster, job.id, job.partitions, stages));
+    return readsDatabase ? dropReplicationSlots(words) : Status{};
 }
 
 }  // namespace foreshard

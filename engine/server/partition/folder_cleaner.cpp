@@ -62,12 +62,7 @@ Status FolderCleaner::sweep()
     FS_TRY_STATUS(emptyTrash(trash_));
     const std::vector<std::uint32_t> unused = unusedFolders();
     if (unused.empty()) return {};
-    std::string job;  // a renaming changes it on the machine's strand
-    FS_TRY_STATUS(EngineHost::runOn(env_, [&] {
-        job = options_.job;
-        return Status{};
-    }));
-    const Result<ClusterSnapshot> status = askStatus(options_.folder, kLeaderPatience, job);
+    const Result<ClusterSnapshot> status = askStatus(options_.folder, kLeaderPatience);
     if (!status.ok() || status->partitions.size() != partitions_) return {};
     // Any partition may still need the local copy of what this one has sent.
     for (const PartitionSnapshot& row : status->partitions)

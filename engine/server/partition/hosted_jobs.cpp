@@ -1,12 +1,15 @@
 #include "engine/server/partition/hosted_jobs.h"
 
 #include "engine/cluster/membership/generation_change.h"
+#include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/common/env/real/posix_io.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/job/migration/migration.h"
 #include "engine/server/catalog/definitions.h"
+#include "engine/server/deploy/job_manager.h"
 #include "engine/server/partition/catalog_jobs.h"
 #include "engine/server/partition/partition_options.h"
+#include "engine/server/partition/predecessor.h"
 #include "engine/server/partition/statement_service.h"
 #include "engine/server/pgwire/server.h"
 
@@ -17,20 +20,15 @@ namespace {
 
 constexpr Nanos kReconcileJobsEvery = 1s;
 constexpr Nanos kWriteFolderAgainAfter = 5s;
+// A replaced generation has stopped, so its workers have nothing to save.
+constexpr Nanos kReplacedJobGrace = 200ms;
 // Every machine that hears the leader has stopped its workers by then.
 constexpr Nanos kDroppedStorageKept = 5s;
 constexpr Nanos kDeleteStorageAgainAfter = 30s;
 
-std::string jobsFolderOf(const MachineOptions& machine) { return machine.folder.path + "/jobs"; }
-
-std::string folderNameOf(const CatalogJob& job)
-{
-    return std::to_string(job.since) + '-' + generationName(job.generation);
-}
-
 std::pair<std::uint64_t, std::uint64_t> idOfStorage(const DroppedStorage& storage)
 {
-    return {storage.stream, storage.job.generation};
+    return {storage.stream, storage.job.id};
 }
 
 // Calls `done` once each copy of the result has been called.
@@ -54,9 +52,11 @@ HostedJobs::HostedJobs(const MachineOptions& options, const Membership& here, co
       forecasts_(forecasts),
       rosterVersion_(here.roster.version),
       set_({here.self.name, options.log, std::bind_front(&HostedJobs::takeCatalog, this),
-            std::bind_front(&catalog::ClusterCatalog::showJobs, &catalog_), forecasts.jobService(),
-            catalog::shownVersionsOf}),
-      catalog_(hostOfCatalog(), here.roster)
+            std::bind_front(&catalog::ClusterCatalog::showJobs, &catalog_),
+            std::bind_front(&HostedJobs::servicesOf, this), catalog::shownVersionsOf,
+            std::bind_front(describeCatalogJob, std::cref(options))}),
+      catalog_(hostOfCatalog(), here.roster),
+      tasks_(!options.refusesTasks)
 {
     env_.strand.post([this] { tick(); });
 }
@@ -69,14 +69,36 @@ void HostedJobs::addTo(PartitionMachine::Options& machine)
             std::bind_front(makeStatementService, std::ref(*options_.pgServer)));
 }
 
+void HostedJobs::start(PartitionMachine& machine)
+{
+    set_.start(machine);
+    const TaskRunner::Reply reply = [&machine](ServicePeer to, SharedBytes report) {
+        machine.services().send(std::move(to), kJobReportService, std::move(report));
+    };
+    taskListener_ = machine.services().listen(
+        kJobOrderService, env_.strand,
+        std::bind_front(&TaskRunner::take, &tasks_, options_.folder, reply));
+}
+
+std::vector<MakeCoordinatorService> HostedJobs::servicesOf(const CatalogObject& object)
+{
+    if (!object.job.host.empty()) return {};
+    std::vector<MakeCoordinatorService> services{forecasts_.jobService()};
+    services.emplace_back(
+        [](const CoordinatorPort& port) { return std::make_unique<GenerationCoordinator>(port); });
+    const JobVersion first = object.versions.empty() ? JobVersion{1} : object.versions.back();
+    services.emplace_back(std::bind_front(makeCatalogJobManager, first));
+    return services;
+}
+
 catalog::ClusterCatalog::Host HostedJobs::hostOfCatalog()
 {
     catalog::ClusterCatalog::Host host;
     host.order = [this](CatalogOrder order) {
         env_.strand.post([this, order = std::move(order)] { set_.order(order); });
     };
-    host.askJob = [this](std::uint64_t generation, std::uint32_t partition, SharedBytes message) {
-        send(generation, kViewService, {{}, partition}, std::move(message));
+    host.askJob = [this](std::uint64_t id, std::uint32_t partition, SharedBytes message) {
+        send(id, kViewService, {{}, partition}, std::move(message));
     };
     host.prepare = std::bind_front(prepareCatalogJob, std::cref(options_));
     host.retune = std::bind_front(retuneCatalogJob, std::cref(options_));
@@ -86,11 +108,10 @@ catalog::ClusterCatalog::Host HostedJobs::hostOfCatalog()
     return host;
 }
 
-void HostedJobs::send(std::uint64_t generation, const char* service, ServicePeer to,
-                      SharedBytes message)
+void HostedJobs::send(std::uint64_t id, const char* service, ServicePeer to, SharedBytes message)
 {
     env_.strand.post([=, this, to = std::move(to), message = std::move(message)] {
-        const auto job = jobs_.find(generation);
+        const auto job = jobs_.find(id);
         if (job != jobs_.end() && job->second->machine != nullptr)
             job->second->machine->router().services().send(to, service, message);
     });
@@ -99,9 +120,13 @@ void HostedJobs::send(std::uint64_t generation, const char* service, ServicePeer
 MachineOptions HostedJobs::optionsOf(const CatalogObject& object) const
 {
     MachineOptions own = options_;
-    own.folder = {jobsFolderOf(options_) + '/' + folderNameOf(object.job), options_.folder.path};
-    if (object.job.host == self_.name)
-        own.folder.path = DataDirectory(options_.folder.path).at(kNextGenerationFolder);
+    own.folder = {jobFolderIn(options_.folder.path, object.job), options_.folder.path};
+    if (object.job.host == self_.name) {
+        const CatalogObject* const parent = current_->ownerOfJob(object.job.parent);
+        const DataDirectory home =
+            parent != nullptr ? optionsOf(*parent).folder.path : options_.folder.path;
+        own.folder.path = home.at(kNextGenerationFolder);
+    }
     own.job = printable(current_->fullName(object));
     own.log = [log = options_.log, prefix = "job " + own.job + ": "](LogLevel level, LogLine line) {
         log(level, {line.topic, prefix + std::string(line.text)});
@@ -114,10 +139,10 @@ void HostedJobs::follow(const Roster& roster)
     if (rosterVersion_.exchange(roster.version) == roster.version) return;
     catalog_.showRoster(roster);
     env_.strand.post([this] {
-        for (const auto& [generation, job] : jobs_)
-            if (const CatalogObject* const object = current_->ownerOfJob(generation);
+        for (const auto& [id, job] : jobs_)
+            if (const CatalogObject* const object = current_->ownerOfJob(id);
                 object != nullptr && object->job.host != self_.name)
-                files_.post([this, folder = job->options.folder, settings = object->job] {
+                files_.post([this, folder = job->options.folder, settings = job->stored] {
                     static_cast<void>(writeFolder(folder, settings));
                 });
     });
@@ -154,14 +179,18 @@ void HostedJobs::tick()
 void HostedJobs::reconcile()
 {
     if (isStopping_) return;
-    for (const auto& [generation, job] : jobs_)
-        if (job->machine != nullptr && current_->ownerOfJob(generation) == nullptr)
-            stop(generation, *job);
+    // A job with another generation starts again once its workers have exited.
+    for (const auto& [id, job] : jobs_) {
+        const CatalogObject* const owner = current_->ownerOfJob(id);
+        if (job->machine != nullptr
+            && (owner == nullptr || owner->job.generation() != job->stored.generation()))
+            stop(id, *job);
+    }
     for (const CatalogObject* const listed : current_->listed()) {
         const CatalogObject& object = *listed;
-        const std::uint64_t generation = object.job.generation;
-        if (generation == 0) continue;
-        const auto [entry, isNew] = jobs_.try_emplace(generation);
+        const std::uint64_t id = object.job.id;
+        if (id == 0) continue;
+        const auto [entry, isNew] = jobs_.try_emplace(id);
         if (!isNew) {
             entry->second->options.job = printable(current_->fullName(object));
             followSettings(*entry->second, object.job);
@@ -170,16 +199,16 @@ void HostedJobs::reconcile()
         Job* const job =
             (entry->second = std::make_unique<Job>(optionsOf(object), env_.strand, follower_))
                 .get();
-        job->settings = object.job.settings;
+        job->stored = object.job;
         files_.post([this, job, settings = object.job] {
             const Result<Roster> roster = settings.host == self_.name
                                               ? claimFolder(*job, settings)
-                                              : writeFolder(job->options.folder, settings);
+                                              : prepareFolder(job->options, settings);
             if (roster.ok()) return env_.strand.post([=, this] { run(*job, settings, *roster); });
             job->options.log(LogLevel::kWarning,
                              "cannot start on this machine: " + roster.error().message);
             env_.strand.postAfter(kWriteFolderAgainAfter, [this, settings] {
-                jobs_.erase(settings.generation);
+                jobs_.erase(settings.id);
                 reconcile();
             });
         });
@@ -189,14 +218,17 @@ void HostedJobs::reconcile()
 // Workers read their settings from the job's folder when they start.
 void HostedJobs::followSettings(Job& job, const CatalogJob& wanted)
 {
-    if (job.machine == nullptr || std::exchange(job.settings, wanted.settings) == wanted.settings)
-        return;
-    files_.post([this, folder = job.options.folder, wanted] {
+    if (job.machine == nullptr || job.isStopping) return;
+    const bool restarts = job.stored.settings != wanted.settings;
+    if (!restarts && job.stored.changes.revision == wanted.changes.revision) return;
+    job.stored = wanted;
+    files_.post([this, folder = job.options.folder, wanted, restarts] {
         const Result<Roster> written = writeFolder(folder, wanted);
         if (!written.ok()) return follower_.fail(written.error());
-        env_.strand.post([this, id = wanted.generation] {
+        env_.strand.post([this, id = wanted.id, restarts] {
             const auto found = jobs_.find(id);
-            if (found != jobs_.end()) found->second->machine->agent().restartWorkers();
+            if (restarts && found != jobs_.end() && found->second->machine != nullptr)
+                found->second->machine->agent().restartWorkers();
         });
     });
 }
@@ -212,7 +244,7 @@ void HostedJobs::run(Job& job, const CatalogJob& settings, const Roster& roster)
     job.repairs->driver.start();
     job.workers.reportTo(machine.agent(), std::bind_front(&ServiceRouter::route, &machine.router()),
                          job.repairs->driver);
-    const std::uint64_t id = settings.generation;
+    const std::uint64_t id = settings.id;
     const auto takeRows = [this, id](const ServicePeer& from, const SharedBytes& reply) {
         catalog_.receive(id, from.partition, reply);
     };
@@ -220,10 +252,14 @@ void HostedJobs::run(Job& job, const CatalogJob& settings, const Roster& roster)
         forecasts_.ask(id, from, request,
                        std::bind_front(&HostedJobs::send, this, id, kPredictService));
     };
+    const auto runTask = std::bind_front(
+        &TaskRunner::take, &tasks_, job.options.folder,
+        TaskRunner::Reply(std::bind_front(&HostedJobs::send, this, id, kJobReportService)));
     ServiceNetwork& services = machine.router().services();
     if (!machine.isPinned()) {
         job.listeners = {services.listen(kViewService, env_.strand, takeRows),
-                         services.listen(kPredictService, env_.strand, predict)};
+                         services.listen(kPredictService, env_.strand, predict),
+                         services.listen(kJobOrderService, env_.strand, runTask)};
         job.cleaner = std::make_unique<FolderCleaner>(job.options, Membership{roster, self_}, env_,
                                                       job.workers);
     }
@@ -231,22 +267,25 @@ void HostedJobs::run(Job& job, const CatalogJob& settings, const Roster& roster)
     reconcile();
 }
 
-void HostedJobs::stop(std::uint64_t generation, Job& job)
+void HostedJobs::stop(std::uint64_t id, Job& job)
 {
     if (std::exchange(job.isStopping, true)) return;
-    job.machine->agent().shutDown([this, generation, &job] {
-        files_.post([this, generation, &job] {
+    const auto remove = [this, id, &job] {
+        files_.post([this, id, &job] {
             job.cleaner.reset();
             job.repairs->strand.stop();
-            env_.strand.post([this, generation, &job] {
+            env_.strand.post([this, id, &job] {
                 job.repairs.reset();
                 job.listeners.clear();
-                set_.remove(generation);
-                jobs_.erase(generation);
+                set_.remove(id);
+                jobs_.erase(id);
+                reconcile();
                 removeUnusedFolders();
             });
         });
-    });
+    };
+    const bool isDropped = current_->ownerOfJob(id) == nullptr;
+    job.machine->agent().shutDown(remove, isDropped ? Agent::kStopGrace : kReplacedJobGrace);
 }
 
 bool HostedJobs::isIdle() const
@@ -257,7 +296,7 @@ bool HostedJobs::isIdle() const
 std::vector<HostedJobs::Job*> HostedJobs::runningJobs()
 {
     std::vector<Job*> running;
-    for (const auto& [generation, job] : jobs_)
+    for (const auto& [id, job] : jobs_)
         if (job->machine != nullptr && !job->isStopping) running.push_back(job.get());
     return running;
 }
@@ -293,7 +332,7 @@ Result<Roster> HostedJobs::claimFolder(Job& job, const CatalogJob& settings) con
     const MachineFolder& folder = job.options.folder;
     FS_TRY(std::shared_ptr<void> lock, PosixDisk().lock(DataDirectory(folder.path).lock()));
     FS_TRY(Membership next, folder.read());
-    if (storageOf(next.roster) != settings.generation)
+    if (storageOf(next.roster) != settings.id)
         return Error{Errc::kStale, folder.path + " belongs to another change"};
     job.lock = std::move(lock);
     return std::move(next.roster);
@@ -310,17 +349,34 @@ Result<Roster> HostedJobs::writeFolder(const MachineFolder& folder, const Catalo
     return roster;
 }
 
+Result<Roster> HostedJobs::prepareFolder(const MachineOptions& own, const CatalogJob& job) const
+{
+    FS_TRY(const Membership here, options_.folder.read());
+    // A leader that is cut off may tell of an old catalog.
+    if (const Result<Membership> stored = own.folder.read();
+        stored.ok() && stored->roster.generation != job.generation()
+        && stored->roster.version >= rosterOfJob(here.roster, job).version)
+        return Error{Errc::kStale, "the leader names an earlier generation of the job"};
+    FS_TRY(Roster roster, writeFolder(own.folder, job));
+    PosixDisk disk;
+    FS_TRY_STATUS(prepareGenerationFolder(disk, own, roster));
+    return roster;
+}
+
 // A leader that is cut off may tell of an old catalog, so the folder of a newer job stays.
 void HostedJobs::removeUnusedFolders()
 {
     std::set<std::string> used;
-    for (const auto& [generation, job] : jobs_)
+    for (const auto& [id, job] : jobs_)
         used.insert(job->options.folder.path);
+    for (const CatalogObject& object : current_->objects)
+        if (object.job.id != 0) used.insert(optionsOf(object).folder.path);
     if (isStopping_) return;
     files_.post([this, used, version = current_->version] {
-        const Result<std::vector<std::string>> names = PosixDisk().list(jobsFolderOf(options_));
+        const Result<std::vector<std::string>> names =
+            PosixDisk().list(jobsFolderIn(options_.folder.path));
         for (const std::string& name : names.ok() ? *names : std::vector<std::string>()) {
-            const std::string path = jobsFolderOf(options_) + '/' + name;
+            const std::string path = jobsFolderIn(options_.folder.path) + '/' + name;
             std::uint64_t since = UINT64_MAX;
             std::from_chars(name.data(), name.data() + name.size(), since);
             if (since > version || used.contains(path)) continue;

@@ -4,6 +4,7 @@
 // on the machine's strand. Lives as long as the process.
 #include "engine/cluster/jobs/job_set.h"
 #include "engine/server/catalog/cluster_catalog.h"
+#include "engine/server/deploy/task_runner.h"
 #include "engine/server/forecast/machine_forecasts.h"
 #include "engine/server/partition/folder_cleaner.h"
 #include "engine/server/partition/repairs.h"
@@ -18,7 +19,7 @@ public:
                RosterFollower& follower, MachineForecasts& forecasts);
 
     void addTo(PartitionMachine::Options& machine);
-    void start(PartitionMachine& machine) { set_.start(machine); }
+    void start(PartitionMachine& machine);
     // Any thread may call these two.
     void follow(const Roster& roster);
     catalog::ClusterCatalog& catalog() { return catalog_; }
@@ -42,14 +43,15 @@ private:
         std::unique_ptr<FolderCleaner> cleaner;
         std::shared_ptr<void> lock;  // of the reprocessing job's folder
         std::vector<std::shared_ptr<void>> listeners;
-        Bytes settings;  // in its folder
+        CatalogJob stored;  // in its folder
         bool isStopping = false;
     };
 
     catalog::ClusterCatalog::Host hostOfCatalog();
+    std::vector<MakeCoordinatorService> servicesOf(const CatalogObject& object);
     MachineOptions optionsOf(const CatalogObject& object) const;
     // Any thread. Drops the message if the job does not run here.
-    void send(std::uint64_t generation, const char* service, ServicePeer to, SharedBytes message);
+    void send(std::uint64_t id, const char* service, ServicePeer to, SharedBytes message);
     void takeCatalog(SharedJobCatalog catalog);
     void tick();
     void reconcile();
@@ -57,10 +59,11 @@ private:
     void removeUnusedFolders();
     void followSettings(Job& job, const CatalogJob& wanted);
     void run(Job& job, const CatalogJob& settings, const Roster& roster);
-    void stop(std::uint64_t generation, Job& job);
+    void stop(std::uint64_t id, Job& job);
     // These block: the last on cleaner_, and the others on files_.
     Result<Roster> claimFolder(Job& job, const CatalogJob& settings) const;
     Result<Roster> writeFolder(const MachineFolder& folder, const CatalogJob& job) const;
+    Result<Roster> prepareFolder(const MachineOptions& own, const CatalogJob& job) const;
     void deleteStorage(const DroppedStorage& storage);
 
     const MachineOptions& options_;
@@ -70,12 +73,14 @@ private:
     MachineForecasts& forecasts_;
     std::atomic<std::uint64_t> rosterVersion_;
     SharedJobCatalog current_;
-    std::map<std::uint64_t, std::unique_ptr<Job>> jobs_;  // by generation
-    // When to delete each of JobCatalog::dropped, by its stream and generation.
+    std::map<std::uint64_t, std::unique_ptr<Job>> jobs_;  // by id
+    // When to delete each of JobCatalog::dropped, by its stream and id.
     std::map<std::pair<std::uint64_t, std::uint64_t>, Instant> deletions_;
     bool isStopping_ = false;
     JobSet set_;
     catalog::ClusterCatalog catalog_;
+    TaskRunner tasks_;
+    std::shared_ptr<void> taskListener_;  // of the deployed job
     StrandThread files_{"fs-job-files"};
     StrandThread cleaner_{"fs-job-cleaner"};
 };

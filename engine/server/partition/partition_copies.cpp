@@ -21,7 +21,7 @@ constexpr std::size_t kCopiesAtOnce = 8;
 
 std::set<std::uint32_t> runningHere(const MachineFolder& folder, const Machine& self)
 {
-    const auto holder = lockHolder(DataDirectory(folder.path).lock());
+    const auto holder = lockHolder(DataDirectory(folder.home()).lock());
     if (!holder.ok() || !*holder) return {};
     const Result<ClusterSnapshot> status = askStatus(folder, kOwnersPatience);
     if (!status.ok()) return {};

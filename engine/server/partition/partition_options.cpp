@@ -210,6 +210,9 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
     words.provisioner = RunWords{}.provisioner;
     FS_TRY(EngineHostOptions options, engineOptions(words));
     FS_TRY_STATUS(checkConnectors(options, roster.partitions));
+    if (roster.job != 0 && sourceOfKind(options.edge.schema, SourceKind::kPushed))
+        return Error{Errc::kUnsupported, "only the deployed job accepts producers"}.withAdvice(
+            "create a table without a connector, and INSERT or POST its rows");
     limitDataFormat(options, formatMeant(roster.dataFormat));
     // The cluster has one predictor, and the coordinator autoscales.
     options.predictor = false;

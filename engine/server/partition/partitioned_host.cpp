@@ -11,7 +11,6 @@
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/job/directory/data_format.h"
 #include "engine/server/deploy/job_manager.h"
-#include "engine/server/deploy/task_runner.h"
 #include "engine/server/forecast/machine_forecasts.h"
 #include "engine/server/host/program_paths.h"
 #include "engine/server/host/usage_meter.h"
@@ -288,9 +287,6 @@ private:
         machine.services.emplace_back(makeJobManager);
         history_.addTo(machine);
         machine_.emplace(*env_, std::move(machine), workers_);
-        if (now_.self.is(MachineRole::kEdge))
-            services_.tasks =
-                serveJobTasks(options_.folder, machine_->services(), !options_.refusesTasks);
         history_.connect(machine_->services());
         services_.alerts->connect(*machine_);
         services_.forecasts->listen(machine_->services());
@@ -416,7 +412,6 @@ private:
         std::shared_ptr<void> drills;
         std::unique_ptr<ProducerRelay> producers;
         std::shared_ptr<void> views;
-        std::shared_ptr<void> tasks;
         std::shared_ptr<void> log;
         std::optional<LeaderAdmin> admin;
     } services_;

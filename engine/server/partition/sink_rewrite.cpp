@@ -48,21 +48,15 @@ Status checkMayRewrite(const catalog::JobDefinition& definition, const SinkUri& 
                    "add the option rewrite = true to replace them, or choose another destination");
 }
 
-}  // namespace
-
-Result<SinkRewrite> planSinkRewrite(const catalog::JobDefinition& definition, const Roster& roster,
-                                    const EngineHostOptions& options)
+Status addSinkRewrite(const catalog::JobDefinition& definition, const Roster& roster,
+                      const SinkSettings& settings, const SinkUri& sink, SinkRewrite& rewrite)
 {
-    SinkRewrite rewrite;
-    const SinkSettings settings = sinkSettingsOf(options);
-    if (settings.sinks.empty()) return rewrite;
-    const SinkUri& sink = settings.sinks.front();
     std::set<std::uint64_t> writers = writersOfSink(settings, sink);
     if (!writers.empty()) FS_TRY_STATUS(checkMayRewrite(definition, sink, writers));
     // The replaced job may write its first rows before it stops.
     if (definition.rewrites && definition.replacedStream != 0 && sink.kind != SinkKind::kBroker)
         writers.insert(definition.replacedStream);
-    if (writers.empty()) return rewrite;
+    if (writers.empty()) return {};
     for (const std::uint64_t stream : writers)
         rewrite.settingLines += Bytes(kRewrittenStreamLine) + std::to_string(stream) + '\n';
     PosixDisk disk;
@@ -77,6 +71,18 @@ Result<SinkRewrite> planSinkRewrite(const catalog::JobDefinition& definition, co
         FS_TRY(const std::string deletions, previewFilling(disk, settings, own, streams));
         if (!deletions.empty()) rewrite.notes.push_back("the new job " + deletions);
     }
+    return {};
+}
+
+}  // namespace
+
+Result<SinkRewrite> planSinkRewrite(const catalog::JobDefinition& definition, const Roster& roster,
+                                    const EngineHostOptions& options)
+{
+    SinkRewrite rewrite;
+    const SinkSettings settings = sinkSettingsOf(options);
+    for (const SinkUri& sink : settings.sinks)
+        FS_TRY_STATUS(addSinkRewrite(definition, roster, settings, sink, rewrite));
     return rewrite;
 }
 
@@ -88,7 +94,8 @@ Status beginSinkRewrite(const WorkerPort& port, const StreamSchema& schema)
         at += kRewrittenStreamLine.size();
         streams += settings.substr(at, settings.find('\n', at) + 1 - at);
     }
-    if (streams.empty() || port.machine.job.empty()) return {};
+    // A later generation continues the sinks of the first.
+    if (streams.empty() || port.here.roster.generation != port.here.roster.job) return {};
     Repository& repository = *port.disk.repository();
     FS_TRY(const std::vector<std::string> objects, repository.list());
     if (std::ranges::any_of(objects, isJobRecord)) return {};

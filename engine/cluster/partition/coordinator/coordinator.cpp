@@ -30,12 +30,12 @@ std::string nameOfScope(const CoordinatorScope& scope, const Roster& roster)
 {
     const std::string cluster = "cluster " + std::to_string(roster.cluster);
     return scope.roster == nullptr ? cluster
-                                   : "job " + std::to_string(roster.generation) + " of " + cluster;
+                                   : "job " + std::to_string(roster.job) + " of " + cluster;
 }
 
 std::uint64_t jobOf(const CoordinatorScope& scope)
 {
-    return scope.roster == nullptr ? JobLoads::kDeployedJob : scope.roster->generation;
+    return scope.roster == nullptr ? JobLoads::kDeployedJob : scope.roster->job;
 }
 
 // Of the draft, so that jobs that decide in the same tick see each other's choices.
@@ -194,7 +194,9 @@ void Coordinator::serve(ServiceNetwork& network,
                                [this] { return *snapshot(); },
                                [this](const Machine& machine) { drain(machine); },
                                [this](bool lends) { view_.setLends(lends); },
-                               std::bind_front(&Coordinator::audit, this)};
+                               std::bind_front(&Coordinator::audit, this),
+                               [this]() -> const Roster& { return roster(); },
+                               scope_.advance};
     for (const MakeCoordinatorService& make : services)
         services_.all.push_back(make(port));
 }

@@ -21,6 +21,7 @@ struct CoordinatorScope {
     const Roster* roster = nullptr;
     // Of the deployed job. Sees each authorized command first, and takes those for other jobs.
     std::function<Result<bool>(const std::string& client, const Command&)> divert = {};
+    AdvanceJob advance = {};
 };
 
 class Coordinator {

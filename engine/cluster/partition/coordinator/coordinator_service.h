@@ -8,6 +8,10 @@
 
 namespace foreshard {
 
+// Commits a step of the job's change of generation. The second argument is called afterwards, also
+// if that has failed.
+using AdvanceJob = std::function<void(const GenerationAsked&, std::function<void()>)>;
+
 // All of it outlives the service.
 struct CoordinatorPort {
     Env env;
@@ -26,6 +30,9 @@ struct CoordinatorPort {
     // Whether overloaded partitions receive guests, whatever the balance mode is.
     std::function<void(bool)> lendMachines = {};
     std::function<void(const std::string& text, const std::string& actor)> audit = {};
+    // The membership list, with the settings and the generation of the coordinator's job.
+    std::function<const Roster&()> job = {};
+    AdvanceJob advance = {};
 };
 
 class CoordinatorService {

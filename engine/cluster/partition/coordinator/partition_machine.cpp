@@ -10,7 +10,7 @@ namespace {
 constexpr Nanos kLogAgainAfter = 10s;
 // The old generation has stopped, so its workers have nothing to save.
 constexpr Nanos kReplacedWorkerGrace = 200ms;
-constexpr char kBarrierKey[] = "barrier";  // of a blob that never exists
+constexpr Nanos kStepWaitMax = 10s;
 
 }  // namespace
 
@@ -67,7 +67,8 @@ MachineDoor::Heard PartitionMachine::Parts::hooks()
     // leave before the coordinator can start.
     heard.asked = [this](const std::string& from, const std::string& key,
                          const RosterAsked& asked) {
-        if (coordinator || audit) keeper->ask(from, key, asked);
+        if (asked.job == 0 && (coordinator || audit)) keeper->ask(from, key, asked);
+        if (asked.job != 0 && options.askJob) options.askJob(from, key, asked);
     };
     heard.machines = [this](std::vector<MachineSnapshot> machines) {
         Slowdowns slowdowns = door.slowdowns();
@@ -116,8 +117,11 @@ void PartitionMachine::Parts::followLeadership()
         return;
     }
     audit.reset();
+    const auto advance = [this](const GenerationAsked& step, const std::function<void()>& done) {
+        keeper->request(step, kStepWaitMax, [done](const Status& /*outcome*/) { done(); });
+    };
     auto started = Coordinator::start(env, *keeper, control, options.awaitedMachines,
-                                      {&loads, &lastSeq, nullptr, options.divert});
+                                      {&loads, &lastSeq, nullptr, options.divert, advance});
     if (!started.ok()) return warn("machine: " + started.error().message);
     coordinator = std::move(*started);
     coordinator->serve(router.services(), options.services);

@@ -14,6 +14,9 @@
 
 namespace foreshard {
 
+// Of a blob that never exists. Once its removal is committed, so is every earlier proposal.
+inline constexpr char kBarrierKey[] = "barrier";
+
 class MachineAdmin;
 struct CoordinatorScope;
 
@@ -43,6 +46,8 @@ public:
         // For the jobs that statements have created. See CoordinatorScope and Coordinator::drain().
         std::function<Result<bool>(const std::string& client, const Command&)> divert = {};
         std::function<bool(const Machine&)> drainOtherJobs = {};
+        // As RosterKeeper::ask(), for a request that names a job.
+        std::function<void(const std::string&, const std::string&, const RosterAsked&)> askJob = {};
         std::uint32_t awaitedMachines = 0;  // see MachineWait
     };
 

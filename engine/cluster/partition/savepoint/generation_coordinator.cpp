@@ -17,8 +17,8 @@ GenerationCoordinator::GenerationCoordinator(const CoordinatorPort& port)
 
 void GenerationCoordinator::follow()
 {
-    if (change_ == port_.keeper.roster().change) return;
-    change_ = port_.keeper.roster().change;
+    if (change_ == port_.job().change) return;
+    change_ = port_.job().change;
     renewedAt_ = port_.env.strand.now();
     hasResumed_ = false;
 }
@@ -56,7 +56,7 @@ void GenerationCoordinator::resume()
 void GenerationCoordinator::finishSwitch()
 {
     const PartitionTable& table = port_.view.table();
-    if (table.generation != port_.keeper.roster().generation) return;  // about to be replaced
+    if (table.generation != port_.job().generation) return;  // about to be replaced
     if (port_.log.state().blobs.contains(kStoppedJobKey)) {
         isWaiting_ = true;
         port_.log.propose(BlobWritten{kStoppedJobKey, {}}, 0,
@@ -78,9 +78,7 @@ void GenerationCoordinator::advance(GenerationStep step)
     asked.change = change_;
     asked.change.step = step;
     isWaiting_ = true;
-    port_.keeper.request(
-        std::move(asked), kLease,
-        lifetime_.guard([this](const Status& /*outcome*/) { isWaiting_ = false; }));
+    port_.advance(asked, lifetime_.guard([this] { isWaiting_ = false; }));
 }
 
 Result<bool> GenerationCoordinator::take(const std::string& client, const Command& command)

@@ -377,7 +377,8 @@ private:
     {
         if (start_.state().isGuest()) return Agent::kSummaryEvery;
         const PartitionSnapshot& row = summary.partitions.front();
-        const bool isIdle = !machine_.job.empty() && machine_.job != kReprocessingJob
+        const bool isIdle = !machine_.job.empty()
+                            && here_.roster.change.step != GenerationStep::kBuilding
                             && row.state == PartitionState::kRunning && row.lagRecords == 0
                             && summary.recordsPerSecond == 0;
         return std::max(nextSummaryIn(summary), isIdle ? kIdleSummaryEvery : Nanos{0});

@@ -84,7 +84,7 @@ public:
 
     void removeJobs()
     {
-        for (const auto& [generation, own] : workers_)
+        for (const auto& [id, own] : workers_)
             set_.remove(generation);
     }
 
@@ -122,16 +122,15 @@ private:
         if (catalog.objects.size() > 5) FS_TRY_STATUS(catalog.drop(catalog.objects[1].id, false));
         catalog.dropped.clear();
         CatalogObject view{id, ObjectKind::kMaterializedView, kPublicSchemaId, std::to_string(id)};
-        view.job = {.generation = change, .partitions = 1 + static_cast<std::uint32_t>(change % 2)};
+        view.job = {.id = change, .partitions = 1 + static_cast<std::uint32_t>(change % 2)};
         return catalog.add(std::move(view));
     }
 
     void followCatalog()
     {
         for (const CatalogObject& object : catalog_->objects) {
-            if (object.job.generation == 0 || workers_.contains(object.job.generation)) continue;
-            JobWorkers& own =
-                workers_.try_emplace(object.job.generation, *strand_, name_).first->second;
+            if (object.job.id == 0 || workers_.contains(object.job.id)) continue;
+            JobWorkers& own = workers_.try_emplace(object.job.id, *strand_, name_).first->second;
             JobMachine& job = set_.add(object.job, own, [](LogLevel, std::string_view) {});
             own.agent = &job.agent();
             FS_CHECK(job.start().ok());
@@ -139,7 +138,7 @@ private:
         ClusterSnapshot engine;
         engine.state = EngineState::kRunning;
         engine.shards.emplace_back().state = ShardState::kLive;
-        for (auto& [generation, own] : workers_) {
+        for (auto& [id, own] : workers_) {
             for (const std::uint32_t partition : own.running)
                 own.agent->workerReported(partition, summarizeWorker(engine));
             if (catalog_->ownerOfJob(generation) != nullptr || std::exchange(own.isStopping, true))
@@ -227,11 +226,11 @@ private:
         std::multiset<std::pair<std::uint64_t, std::uint32_t>> wanted;
         for (const CatalogObject& object : last.objects)
             for (std::uint32_t partition = 0; partition < object.job.partitions; ++partition)
-                wanted.emplace(object.job.generation, partition);
+                wanted.emplace(object.job.id, partition);
         decltype(wanted) running;
         for (const auto& [name, host] : hosts_) {
             if (host.catalog()->version != last.version) return "a machine has an old catalog";
-            for (const auto& [generation, own] : host.workers())
+            for (const auto& [id, own] : host.workers())
                 for (const std::uint32_t partition : own.running)
                     if (!own.guests.contains(partition)) running.emplace(generation, partition);
         }

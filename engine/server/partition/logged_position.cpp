@@ -1,7 +1,8 @@
-#include "engine/server/generation/logged_position.h"
+#include "engine/server/partition/logged_position.h"
 
 #include "engine/job/archive/archive.h"
 #include "engine/job/archive/proof_range.h"
+#include "engine/server/partition/partition_copies.h"
 
 namespace foreshard {
 
@@ -20,11 +21,12 @@ Result<LoggedPosition> LoggedPosition::ofDirectory(const std::string& path)
     return logged;
 }
 
-Result<LoggedPosition> LoggedPosition::ofPartition(const ClusterBackup& cluster,
+Result<LoggedPosition> LoggedPosition::ofPartition(const MachineFolder& folder,
+                                                   const Roster& roster, const RunWords& words,
                                                    std::uint32_t partition)
 {
-    FS_TRY(const PartitionCopy copy, restoreCopy(cluster.folder, cluster.here.roster, cluster.words,
-                                                 partition, Reading::kPosition));
+    FS_TRY(const PartitionCopy copy,
+           restoreCopy(folder, roster, words, partition, Reading::kPosition));
     return ofDirectory(copy.path);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 // How far a partition has read its sources. Calls block.
-#include "engine/server/backup/cluster_backup.h"
+#include "engine/server/host/run_options.h"
+#include "engine/server/machine/machine_folder.h"
 
 namespace foreshard {
 
@@ -10,8 +11,8 @@ struct LoggedPosition {
 
     static Result<LoggedPosition> ofDirectory(const std::string& path);
     // From the broker, so the partition need not run.
-    static Result<LoggedPosition> ofPartition(const ClusterBackup& cluster,
-                                              std::uint32_t partition);
+    static Result<LoggedPosition> ofPartition(const MachineFolder& folder, const Roster& roster,
+                                              const RunWords& words, std::uint32_t partition);
 };
 
 }  // namespace foreshard
