@@ -68,6 +68,18 @@ class Views(ProgramTest):
             self.assertEqual(self.call("results", "--data", dialect, "--where", condition).stdout,
                              "n,Region\n" + rows)
 
+    def test_a_condition_reads_times_in_the_zone_of_its_job(self):
+        self.append("t.csv", "n,seen", "1,2026-03-01 23:30:00Z", "2,2026-03-02 09:30:00Z")
+        settings = ["SET TIME ZONE 'Asia/Tokyo'", "SET timezone = '-09:00'",
+                    "SET dialect = 'flink'; SET 'table.local-time-zone' = 'Asia/Tokyo'"]
+        for data, setting in enumerate(settings):
+            with self.subTest(setting):
+                self.call("run", "--data", data, "--until-end", "--query", f"""{setting};
+                    CREATE TABLE t (n int, seen timestamptz) WITH (path = 't.csv'); TABLE t""")
+                condition = "seen BETWEEN '2026-03-02 08:00:00' AND '2026-03-02 10:00:00'"
+                found = self.call("results", "--data", data, "--where", condition).stdout
+                self.assertEqual([line[0] for line in found.splitlines()], ["n", "1"])
+
     def test_view_is_chosen_by_name_and_other_queries_are_refused(self):
         self.run_query("""CREATE MATERIALIZED VIEW "Total" AS SELECT count(*) AS n FROM t;
             CREATE MATERIALIZED VIEW ones AS SELECT nullif(k, 0) AS k FROM t WHERE k < 2""", 10)

@@ -17,6 +17,8 @@ enum LayoutForm : std::uint8_t {
 };
 // Added to the form if the number of skipped rows follows it.
 constexpr std::uint64_t kHasSkippedRows = 16;
+// Added if the job's time zone follows. The columns then have their whole types in both dialects.
+constexpr std::uint64_t kHasTimeZone = 32;
 
 LayoutForm layoutFormOf(const JobResult& result)
 {
@@ -55,17 +57,21 @@ const OperatorPlan* rankingOf(const JobResult& result)
 }
 
 void appendLayout(Bytes& out, const CompiledJob& job, const JobResult& result,
-                  std::uint64_t skippedRows)
+                  std::uint64_t skippedRows, bool hasCondition)
 {
     appendNames(out, job.description().viewNames());
     appendNames(out, result.keyColumns);
     appendNames(out, result.columns);
     appendVarint(out, result.timed ? 1 : 0);
     const LayoutForm form = layoutFormOf(result);
-    appendVarint(out, form + (skippedRows > 0 ? kHasSkippedRows : 0));
+    // Only a condition needs the zone, and the previous release cannot read a reply that has it.
+    const bool hasZone = hasCondition && !result.timeZone.empty() && result.timeZone != "UTC";
+    appendVarint(out,
+                 form + (skippedRows > 0 ? kHasSkippedRows : 0) + (hasZone ? kHasTimeZone : 0));
     if (skippedRows > 0) appendVarint(out, skippedRows);
+    if (hasZone) appendPiece(out, result.timeZone);
     for (std::size_t i = 0; result.view != nullptr && i < result.columns.size(); ++i) {
-        if (form == kPostgresViewLayout) {
+        if (form == kPostgresViewLayout || hasZone) {
             appendPiece(out, sql::encodeType(result.view->columns.at(i).type));
             continue;
         }
@@ -124,7 +130,7 @@ Result<Bytes> readResultPart(Disk& disk, const DataDirectory& data, const Result
     FS_TRY(const ResultTable table, readResults(disk, data, job, queryOf(command, result)));
     FS_TRY_STATUS(checkHealth(table));
     Bytes part;
-    appendLayout(part, job, result, table.health().skippedRows);
+    appendLayout(part, job, result, table.health().skippedRows, !command.where.empty());
     appendVarint(part, table.operators().size());
     for (const OperatorSnapshot& one : table.operators()) {
         appendPiece(part, one.name);
@@ -155,13 +161,15 @@ void RemoteResults::takeLayout(NumberReader& reader, sql::OutputHealth& health)
     result_.columns = takeNames(reader);
     result_.timed = takeVarint(reader) != 0;
     const std::uint64_t marks = takeVarint(reader);
-    if (marks >= kHasSkippedRows) health.skippedRows += takeVarint(reader);
+    if ((marks & kHasSkippedRows) != 0) health.skippedRows += takeVarint(reader);
+    const bool hasZone = (marks & kHasTimeZone) != 0;
+    if (hasZone) result_.timeZone = takePiece(reader);
     const std::uint64_t form = marks % kHasSkippedRows;
     if (form == kPostgresViewLayout) result_.dialect = sql::SqlDialect::kPostgres;
     result_.view = form != kOperatorLayout ? &view_ : nullptr;
     view_.columns.clear();
     for (std::size_t i = 0; result_.view != nullptr && i < result_.columns.size(); ++i) {
-        if (form == kPostgresViewLayout) {
+        if (form == kPostgresViewLayout || hasZone) {
             const auto type = sql::decodeType(takePiece(reader));
             view_.columns.push_back(
                 {result_.columns[i], type.value_or(sql::DataType{sql::TypeKind::kText})});

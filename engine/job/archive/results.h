@@ -32,6 +32,7 @@ public:
     bool isView() const { return result_->view != nullptr; }
     const sql::Output& view() const { return *result_->view; }  // REQUIRES: isView()
     sql::SqlDialect dialect() const { return result_->dialect; }
+    const std::string& timeZone() const { return result_->timeZone; }
     std::size_t size() const { return content_.rows.size(); }
     // Of a view: a binary sort key.
     BytesView key(std::size_t row) const { return content_.rows[row].key; }

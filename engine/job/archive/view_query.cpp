@@ -57,6 +57,7 @@ Result<sql::Plan> planOfCondition(const ResultTable& table, const std::string& c
            sql::planner::parseStatement(statements.front(), table.dialect()));
     FS_TRY(sql::QueryPlan query,
            sql::compileQuery(std::move(select), {.tables = {{"view_rows", table.view().columns}},
+                                                 .timeZone = table.timeZone(),
                                                  .dialect = table.dialect()}));
     const std::vector<sql::Stage>& stages = query.plan.stages;
     if (statements.size() != 1 || stages.size() != 1 || stages[0].inputs.size() != 1

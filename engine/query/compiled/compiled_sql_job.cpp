@@ -18,6 +18,7 @@
 #include "engine/query/pipeline/table/output_rows.h"
 #include "engine/query/pipeline/table/quotient_columns.h"
 #include "engine/query/pipeline/table/sql_words.h"
+#include "engine/query/sql/stored_zone.h"
 #include "engine/query/state/state_spill.h"
 
 namespace foreshard {
@@ -54,6 +55,7 @@ public:
     explicit CompiledSqlJob(std::unique_ptr<sql::CompiledPlan> plan)
         : plan_(std::move(plan)), description_(describeJob(plan_->plan()))
     {
+        const std::string timeZone = sql::timeZoneOfJob(plan_->plan());
         for (const sql::Output& output : plan_->plan().outputs) {
             JobResult result;
             result.stage = stageOfOutput(plan_->plan(), output.name);
@@ -61,6 +63,7 @@ public:
             result.name = output.name;
             result.view = &output;
             result.dialect = plan_->plan().dialect;
+            result.timeZone = timeZone;
             for (const sql::Field& field : output.columns)
                 result.columns.push_back(field.name);
             results_.push_back(std::move(result));

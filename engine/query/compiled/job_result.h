@@ -28,6 +28,7 @@ struct JobResult {
     const OperatorPlan* top = nullptr;     // set if the rows are ranked
     const sql::Output* view = nullptr;     // set if the columns have SQL types
     sql::SqlDialect dialect = {};          // of a view
+    std::string timeZone = {};             // of a view's job; empty: UTC
 };
 
 // The rows of one JobResult, with the memory to which they point.

@@ -5,7 +5,7 @@ fs_add_module(engine_sql
     SOURCES binding/bind_expression.cpp binding/bind_from.cpp binding/bind_query.cpp binding/bind_sets.cpp binding/bind_statement.cpp
         binding/bind_type.cpp binding/bind_where.cpp binding/bind_windows.cpp planning/branch.cpp planning/build_stages.cpp catalog.cpp
         planning/change_rules.cpp planning/choose_join.cpp planning/choose_operators.cpp planning/clock_filter.cpp functions/collecting_calls.cpp
-        compile.cpp compile_query.cpp binding/decorrelate.cpp planning/follow_clock.cpp job_zone.cpp
+        compile.cpp compile_query.cpp binding/decorrelate.cpp planning/follow_clock.cpp job_zone.cpp stored_zone.cpp
         dialect.cpp explain.cpp planning/fuse_stages.cpp graph.cpp binding/grouping_sets.cpp planning/needed_columns.cpp
         planning/order_joins.cpp problem.cpp planning/push_filters.cpp functions/query_calls.cpp binding/relation.cpp functions/sql_function.cpp
         binding/subquery.cpp supported_syntax.cpp syntax.cpp binding/table_definition.cpp binding/terms.cpp planning/timeline.cpp
