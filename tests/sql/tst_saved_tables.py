@@ -32,10 +32,13 @@ FIELDS = {
     "time": {"10:00:00.1234567": "10:00:00.123457"},
     "float8": {"0.0": "0", "0e5": "0", "1e-400": None},
     "numeric(5, 2)": {"1.005": "1.01"},
-    "int[]": {"{1,Null}": "{1,NULL}", "[1, 2]": "{1,2}", "{1,{2}}": None, "{{1},{2,3}}": None},
+    "int[]": {"{1,Null}": "{1,NULL}", "[1, 2]": "{1,2}", "{1,{2}}": None, "{{1},{2,3}}": None,
+              "[[1], [2, 3]]": None, "[1, [2]]": None, "[[1], [null]]": "{{1},{NULL}}"},
+    "float8[]": {"[0.0, 1.5]": "{0,1.5}", "[1e-400]": None, "{1e-400}": None},
     "text[]": {r"{a\,b,c}": '{"a,b",c}'},
     "date[]": {"{45293}": None, "[45293]": None},
     "timestamptz[]": {'{"2026-10-25 02:30"}': '{"2026-10-25 02:30:00+01"}',
+                      '["2026-07-01 10:00 UTC+2"]': '{"2026-07-01 14:00:00+02"}',
                       '["2026-10-25 02:30"]': '{"2026-10-25 02:30:00+01"}'},
 }
 
@@ -91,6 +94,14 @@ class SavedFiles(ProgramTest):
         values = dict(self.results()[1:])
         self.assertEqual([(field, values.get(str(n))) for n, (_, field, _) in enumerate(cases)],
                          [(field, value) for _, field, value in cases])
+
+    def test_an_array_in_a_json_file_has_the_rules_of_insert_unless_the_dialect_is_flink(self):
+        self.append("t.jsonl", '{"n": 1, "v": [[1.5], [2]]}', '{"n": 2, "v": [[1e-400]]}',
+                    '{"n": 3, "v": [[1], [2, 3]]}')
+        for dialect, kept in ("postgresql", ["1"]), ("flink", ["1", "2", "3"]):
+            self.run_on("", f"""SET dialect = '{dialect}'; SET on_error = 'skip';
+                CREATE TABLE t (n int, v float8[][]) WITH (path = 't.jsonl'); TABLE t""", None)
+            self.assertCountEqual([n for n, _ in self.results()[1:]], kept)
 
     def test_an_event_time_in_a_repeated_hour_follows_the_order_of_its_rows(self):
         times = ["00:59:59.9999996", "02:20:00", "02:50:00", "02:10:00"]

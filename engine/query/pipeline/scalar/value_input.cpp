@@ -72,12 +72,8 @@ InputOutcome appendInputArray(Column& column, BytesView text, const TimeZone& zo
     InputOutcome outcome;
     rewriteElements(stored, array, column.type, [&](BytesView element) {
         if (element == "null" || !outcome) return void(stored += element);
-        Column one{innermostOf(column.type)};
-        outcome = appendInputOfJson(one, element, literal.has_value(), zone, context);
-        if (!outcome) return;
-        Bytes converted;
-        json::appendValue(converted, Operand::of(one), 0);
-        appendStoredElement(stored, converted, one.type);
+        outcome = appendInputElement(stored, element, innermostOf(column.type), zone,
+                                     literal.has_value());
     });
     if (outcome) column.texts.push_back(context.keep(stored));
     return outcome;
@@ -151,6 +147,19 @@ InputOutcome appendInputValue(Column& column, BytesView text, const TimeZone& zo
         return std::unexpected(SqlState::kOutOfRange);
     if (type.kind == TypeKind::kJson) return checkInputMembers(column.texts.back(), type, context);
     return fitLastValue(column);
+}
+
+InputOutcome appendInputElement(Bytes& out, BytesView element, DataType type, const TimeZone& zone,
+                                bool isQuoted)
+{
+    ValueContext context;
+    Column one{type};
+    const InputOutcome outcome = appendInputOfJson(one, element, isQuoted, zone, context);
+    if (!outcome) return outcome;
+    Bytes converted;
+    json::appendValue(converted, Operand::of(one), 0);
+    appendStoredElement(out, converted, type);
+    return {};
 }
 
 void addInputFunctions(FunctionTable& table)

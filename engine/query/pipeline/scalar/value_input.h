@@ -17,6 +17,10 @@ bool underflows(BytesView text, const Column& column, std::size_t row);
 // applies to an instant without an offset. An array may be in PostgreSQL's form or in JSON.
 std::expected<void, SqlState> appendInputValue(Column& column, BytesView text, const TimeZone& zone,
                                                ValueContext& context);
+// The same for the JSON text of an array's element that is not null. Appends what the array stores.
+// `isQuoted`: an element of the type JSON is written as a string with its text.
+std::expected<void, SqlState> appendInputElement(Bytes& out, BytesView element, DataType type,
+                                                 const TimeZone& zone, bool isQuoted = false);
 
 class FunctionTable;
 // $pg_input(text, zone) casts to a date, a time or an array of texts.

@@ -258,13 +258,30 @@ void CellReader::addMicros(const TextColumn& texts, Column& out) const
     }
 }
 
-// Times and bytes are written as in the source's other columns.
+// The other elements have a form that INSERT lacks, or are kept as written, like a ROW.
+bool CellReader::isInputElement(BytesView element, DataType type) const
+{
+    if (!readsAsInsert_ || element == "null" || type.kind == TypeKind::kJson
+        || type.kind == TypeKind::kBytes)
+        return false;
+    if (type.kind != TypeKind::kTimestamp && type.kind != TypeKind::kDate) return true;
+    if (element.size() > 1 && element.starts_with('"'))
+        element = element.substr(1, element.size() - 2);
+    return readsTimesAsInsert_ && !isNumberForTime(element, type);
+}
+
+// Bytes, counts and times with a format are written as in the source's other columns.
 bool CellReader::readArray(BytesView text, DataType type, bool isJson, Bytes& out) const
 {
     const DataType of = innermostOf(type);
     const bool isTime = of.kind == TypeKind::kTimestamp || of.kind == TypeKind::kDate;
-    bool hasValidCounts = true;
+    if (readsAsInsert_ && text.starts_with('[') && !isRectangular(text, type)) return false;
+    bool isAccepted = true;
     rewriteElements(out, text, type, [&](BytesView element) {
+        if (isInputElement(element, of)) {
+            isAccepted = isAccepted && appendInputElement(out, element, of, zone_).has_value();
+            return;
+        }
         const bool hasOwnForm = element.starts_with('"') && (isTime || of.kind == TypeKind::kBytes);
         const bool isCount = readsAsInsert_ && isNumberForTime(element, of);
         if (!hasOwnForm && !isCount && !isReal(of)) return appendStoredElement(out, element, of);
@@ -274,10 +291,10 @@ bool CellReader::readArray(BytesView text, DataType type, bool isJson, Bytes& ou
         bool isValid = of.isText() ? readTexts({written}, isJson, context.texts, one).empty()
                                    : append(written, context.texts, one);
         if (isValid && needsFit(of) && !one.isNullAt(0)) isValid = fit(one, 0, written);
-        hasValidCounts = hasValidCounts && (isValid || !isCount);
+        isAccepted = isAccepted && (isValid || !isCount);
         isValid ? json::appendValue(out, Operand::of(one), 0) : void(out += element);
     });
-    return hasValidCounts;
+    return isAccepted;
 }
 
 std::vector<std::size_t> CellReader::readTexts(const TextColumn& texts, bool isJson,

@@ -37,6 +37,7 @@ private:
     std::optional<std::int64_t> inputTime(BytesView written, std::int64_t cell, DataType type,
                                           bool isEventTime) const;
     bool readInputArray(BytesView text, DataType type, Bytes& out) const;
+    bool isInputElement(BytesView element, DataType type) const;
     bool readArray(BytesView text, DataType type, bool isJson, Bytes& out) const;
     void addMicros(const TextColumn& texts, Column& out) const;
     std::optional<std::int64_t> readUnusual(BytesView text, DataType type, ByteArena& arena) const;

@@ -198,8 +198,11 @@ std::vector<std::size_t> SourceRows::Tables::Table::readColumn(std::size_t i, Te
                           std::back_inserter(invalid));
     // The table's operator must still recognise Debezium's placeholder.
     if (type.isTypedArray() && envelope == Envelope::kUpsert && rules)
-        for (std::size_t row = 0; row < from.size(); ++row)
-            if (isPlaceholder(from[row], rules->placeholders)) column.texts[row] = from[row];
+        for (std::size_t row = 0; row < from.size(); ++row) {
+            if (!isPlaceholder(from[row], rules->placeholders)) continue;
+            column.texts[row] = from[row];
+            if (from[row].starts_with('[')) std::erase(invalid, row);
+        }
     if (isInferred) addChangedValues(from, type, isJson(), invalid);
     // Only release 0.3.0 made traces of such a source, and it rejected these values.
     const bool isDecoded = hasRegistry && !block.trace;
