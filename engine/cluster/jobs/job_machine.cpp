@@ -201,6 +201,8 @@ void describePartitions(const ClusterSnapshot& status, CatalogEntry& entry)
     entry.lagMs = static_cast<std::uint64_t>(std::max<std::int64_t>(status.flow.lagMs, 0));
     for (const std::string& problem : {status.source.problem, status.sink.problem})
         if (entry.problem.empty()) entry.problem = problem;
+    for (const StageSnapshot& stage : status.stages)
+        entry.lateRows += stage.figures.late;
     const StageSnapshot* const failed = firstOutputInError(status.stages);
     entry.isInError = failed != nullptr && entry.problem.empty();
     if (entry.isInError)

@@ -12,19 +12,22 @@
 namespace foreshard {
 namespace {
 
-// The fields of an entry are fixed, so CatalogEntry::isInError follows the news, as a list of
-// generations. The previous release ignores that list, and does not send it.
+// The fields of an entry are fixed, so its newer ones follow the news, as lists. The previous
+// release ignores those, and does not send them.
 struct NewsWithErrors {
     CatalogNews news = {};
-    std::vector<std::uint64_t> inError = {};
+    std::vector<std::uint64_t> inError = {};   // generations
+    std::vector<std::uint64_t> lateRows = {};  // of each entry
 };
-auto fieldsOf(NewsWithErrors& v) { return std::tie(v.news, v.inError); }
+auto fieldsOf(NewsWithErrors& v) { return std::tie(v.news, v.inError, v.lateRows); }
 
 Bytes encodeCatalogNews(CatalogNews news)
 {
     NewsWithErrors all{std::move(news)};
-    for (const CatalogEntry& job : all.news.jobs)
+    for (const CatalogEntry& job : all.news.jobs) {
         if (job.isInError) all.inError.push_back(job.generation);
+        all.lateRows.push_back(job.lateRows);
+    }
     return encodeFields(std::move(all));
 }
 
@@ -34,6 +37,8 @@ Result<CatalogNews> decodeCatalogNews(BytesView bytes)
     if (!all.ok()) return decodeFields<CatalogNews>(bytes);
     for (CatalogEntry& job : all->news.jobs)
         job.isInError = std::ranges::contains(all->inError, job.generation);
+    for (std::size_t i = 0; i < std::min(all->news.jobs.size(), all->lateRows.size()); ++i)
+        all->news.jobs[i].lateRows = all->lateRows[i];
     return std::move(all->news);
 }
 

@@ -2225,6 +2225,7 @@ struct CatalogEntry {
   problem @10 :Text;
   partitions @11 :List(PartitionSnapshot);
   isInError @12 :Bool;
+  lateRows @13 :UInt64;
 }
 
 struct JobSnapshot {

@@ -98,7 +98,7 @@ Status setTextRows(pg::Cursor& cursor, const std::vector<std::string>& names,
     sql::Fields columns;
     for (const std::string& name : names) {
         const bool isCount = name == "partitions" || name == "version" || name == "lag_ms"
-                             || name.ends_with("records");
+                             || name == "late_rows" || name.ends_with("records");
         columns.push_back({name, {isCount ? sql::TypeKind::kBigint : sql::TypeKind::kText}});
     }
     return cursor.setRows(columns, pg::pagesOfTexts(columns, rows));
@@ -111,7 +111,8 @@ Status showJobs(const StatementScope& scope, pg::Cursor& cursor)
     const auto add = [&rows](const CatalogEntry& job, std::size_t partitions) {
         rows.push_back({job.name, job.kind, job.state, std::to_string(partitions),
                         sql::planner::listText(job.machines), std::to_string(job.records),
-                        std::to_string(job.lagRecords), std::to_string(job.lagMs), job.problem});
+                        std::to_string(job.lagRecords), std::to_string(job.lagMs), job.problem,
+                        std::to_string(job.lateRows)});
     };
     for (const CatalogEntry& job : states)
         if (job.kind == kDeployedKind) add(job, job.machines.size());
@@ -127,7 +128,7 @@ Status showJobs(const StatementScope& scope, pg::Cursor& cursor)
     }
     return setTextRows(cursor,
                        {"name", "kind", "state", "partitions", "machines", "records", "lag_records",
-                        "lag_ms", "problem"},
+                        "lag_ms", "problem", "late_rows"},
                        rows);
 }
 

@@ -86,6 +86,7 @@ struct CatalogEntry {
     std::string problem = {};
     std::vector<PartitionSnapshot> partitions = {};  // only in the cluster's status
     bool isInError = false;  // the problem is a rejected row or a failed value
+    std::uint64_t lateRows = 0;
 
     bool hasJob() const { return generation != 0; }
     bool runs() const { return state == "running" || state == "done" || state == "moving"; }
