@@ -60,6 +60,7 @@ class ViewsInError(CatalogTest):
         self.rows("INSERT INTO taps VALUES ('2026-03-01 10:30Z')")
         self.wait_for(lambda: self.rows("TABLE hourly") == [(1,)] and self.notices)
         self.assertIn("hourly has dropped 1 late row", self.notices[-1])
+        self.wait_for(lambda: self.jobs()["hourly"].late_rows == 1)
 
     def test_a_deployed_job_names_a_rejected_row_and_a_limit_stops_reading(self):
         path = self.folder / "sales.csv"
@@ -93,13 +94,12 @@ class ViewsInError(CatalogTest):
         def outcome(query):
             try:
                 return self.rows(query)
-            except psycopg.errors.UndefinedTable:
-                return "unknown"
             except psycopg.Error as error:
                 self.assertNotEqual(error.sqlstate, "57014")
                 return "cannot apply the change" in str(error)
-        # Before a worker fails again, it may have listed the view, or even loaded it.
-        self.wait_for(lambda: outcome("TABLE broken") in ("unknown", True, []))
+        # Whether or not a worker has listed the view, the error names the cause once this machine
+        # knows it. A worker may also live long enough to load the view, which is still empty.
+        self.wait_for(lambda: outcome("TABLE broken") in (True, []))
         self.wait_for(lambda: outcome("TABLE foreshard.freshness") is True)
 
 

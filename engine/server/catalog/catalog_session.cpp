@@ -188,6 +188,7 @@ private:
     struct Seen {
         SharedJobCatalog objects;
         ViewList deployed;
+        std::string whyIncomplete = {};
         pg::SharedCatalog relations = {};
         ViewList views = {};
     };
@@ -207,7 +208,8 @@ private:
     }
 
     // A statement for the catalog must not wait long for a deployed job that starts or fails.
-    Result<ViewList> deployedViews(bool usesCatalog, const MayWait& mayWait)
+    Result<ViewList> deployedViews(bool usesCatalog, const MayWait& mayWait,
+                                   std::string& whyIncomplete)
     {
         static const ViewList kNoViews = std::make_shared<const std::vector<sql::Output>>();
         if (!cluster_.hasDeployedJob()) return kNoViews;
@@ -219,8 +221,9 @@ private:
         skipsDeployed_ = !views.ok();
         if (views.ok()) return views;
         const Error& error = views.error();
-        notices_.insert("the deployed job has not started, so its views may be missing"
-                        + (error.code == Errc::kTimeout ? "" : ": " + error.message));
+        whyIncomplete = "the deployed job has not started, so its views may be missing"
+                        + (error.code == Errc::kTimeout ? "" : ": " + error.message);
+        notices_.insert(whyIncomplete);
         return seen_.deployed ? seen_.deployed : kNoViews;
     }
 
@@ -228,10 +231,13 @@ private:
     {
         Seen next;
         FS_TRY(next.objects, transaction_.draft(mayWait));
-        FS_TRY(next.deployed,
-               deployedViews(isOperator_ || !next.objects->objects.empty(), mayWait));
-        if (next.objects == seen_.objects && next.deployed == seen_.deployed) return {};
+        FS_TRY(next.deployed, deployedViews(isOperator_ || !next.objects->objects.empty(), mayWait,
+                                            next.whyIncomplete));
+        if (next.objects == seen_.objects && next.deployed == seen_.deployed
+            && next.whyIncomplete == seen_.whyIncomplete)
+            return {};
         pg::Catalog relations = pg::catalogOfViews(*next.deployed);
+        relations.whyIncomplete = next.whyIncomplete;
         describeWithNewViews(*next.objects, relations);
         std::vector<sql::Output> views = *next.deployed;
         for (const CatalogObject& object : next.objects->objects)

@@ -111,9 +111,13 @@ Result<const Relation*> relationAt(const Tokens& tokens, std::size_t first, cons
     std::string written;
     for (std::size_t i = first; i < name.end; ++i)
         written += tokens[i].text;
-    return sql::withState(sql::SqlState::kUndefinedTable,
-                          sql::planner::invalidAt(at, "unknown table '" + written + "'")
-                              .withAdvice(adviceOnRelation(name.parts, scope)));
+    const std::string problem = "unknown table '" + written + "'";
+    const std::string& cause = scope.catalog.whyIncomplete;
+    return sql::withState(
+        sql::SqlState::kUndefinedTable,
+        cause.empty()
+            ? sql::planner::invalidAt(at, problem).withAdvice(adviceOnRelation(name.parts, scope))
+            : sql::planner::invalidAt(at, problem + ": " + cause));
 }
 
 std::vector<std::string> searchPathOf(std::string_view setting, const std::string& user)

@@ -48,6 +48,7 @@ struct Catalog {
     std::vector<Schema> schemas = {};  // with public, but without those of the server
     std::vector<Relation> relations = {};
     std::vector<Function> functions = {};  // each after those that it calls
+    std::string whyIncomplete = {};        // empty: no relation is missing
 
     // Names must match exactly. Null if there is none.
     const Schema* schemaOf(Oid oid) const;

@@ -117,6 +117,15 @@ private Q_SLOTS:
                  R"(SELECT t.b FROM "Shop"."new t" as t)");
     }
 
+    void unknownName_namesWhyRelationsMayBeMissing()
+    {
+        Catalog catalog = twoSchemas();
+        catalog.whyIncomplete = "the job is failing";
+        const NameScope scope{catalog};
+        QVERIFY(resolved("TABLE absent", scope).contains("'absent': the job is failing"));
+        QCOMPARE(resolved("TABLE t", scope), "TABLE #1");
+    }
+
     void wrongNames_getAdvice()
     {
         QCOMPARE(planned("TABLE v"), R"(1:7: unknown table 'v': did you mean "Shop".v?)");
