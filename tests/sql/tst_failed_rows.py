@@ -80,6 +80,32 @@ class RejectedRows(FailedRowsTest):
         self.assertEqual(self.read("out.csv"), before)
 
 
+class LateRows(FailedRowsTest):
+    JOB = """CREATE TABLE taps (ts timestamptz, n int, WATERMARK FOR ts AS ts)
+            WITH (path = 'taps.csv');
+        CREATE MATERIALIZED VIEW hourly AS
+            SELECT sum(6 / n) AS s FROM tumble(taps, ts, interval '1 hour') GROUP BY window_start;
+        CREATE MATERIALIZED VIEW total AS SELECT sum(6 / n) AS s FROM taps"""
+
+    def run_on(self, *rows):
+        self.append("taps.csv", "ts,n", *(f"2026-03-01T{time}:00Z,{n}" for time, n in rows))
+        self.finish("--query", self.JOB, code=1)
+
+    def test_the_errors_of_late_rows_affect_only_the_views_that_keep_them(self):
+        self.run_on(("10:00", 1), ("12:00", 2), *[("10:30", 0), ("10:40", "x")] * 20)
+        self.assertCountEqual(self.results("--view", "hourly")[1:], [["6"], ["3"]])
+        self.assertIn("because of 40 rows", self.error_of("--view", "total"))
+
+    def test_a_row_behind_the_watermark_is_an_error_while_its_window_is_open(self):
+        self.run_on(("12:30", 1), *[("10:30", 0)] * 20, ("12:10", 0), ("12:20", "x"))
+        self.assertIn("because of 2 rows", self.error_of("--view", "hourly"))
+
+    def test_the_correction_of_a_late_row_does_not_end_the_error_of_another(self):
+        self.run_on(("12:30", 1), ("12:40", "x"), ("10:30", "$2"))
+        self.call("retry", "--rejects", "--data", "data", "--let", "n=ltrim(n, '$')", code=None)
+        self.assertIn("line 3", self.error_of("--view", "hourly"))
+
+
 class FailedValues(FailedRowsTest):
     def put(self, *rows):
         self.append("accounts.jsonl", *(

@@ -17,7 +17,7 @@ struct Failure {
         kRetract,  // the row was corrected or deleted
         kSetAside  // applies to all failures in the slots from `slot` up to `slotsEnd`
     };
-    // An id with this first byte also stands for the rows with greater ids that lack their own.
+    // An id with this first byte names a rejected row, or a range of them; see FORMAT.md.
     static constexpr char kRangeId = 'r';
     // Of rows that are never retracted, only this many are described for each batch.
     static constexpr std::size_t kDescribedMax = 16;

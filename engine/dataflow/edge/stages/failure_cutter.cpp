@@ -27,6 +27,13 @@ Bytes idOfRejected(const sql::SourceTable& table, Offset offset)
     return id;
 }
 
+// The failure then stands for all rejected rows of its table up to this offset.
+void extendToRejected(sql::Failure& failure, Offset offset)
+{
+    if (failure.rows++ > 1) failure.id.resize(failure.id.size() - sizeof offset);
+    appendNumber(failure.id, std::byteswap(offset));
+}
+
 std::string causeOfRejected(const ParsedBatch& block, std::size_t row)
 {
     if (const auto detail = block.rejects.details.find(row); detail != block.rejects.details.end())
@@ -99,7 +106,7 @@ std::vector<bool> tablesWithLines(const sql::Plan& plan, const StreamSchema& sch
 
 std::vector<sql::Failures> failuresOfRecords(const sql::Plan& plan,
                                              const std::vector<bool>& hasLines,
-                                             const ParsedBatch& block)
+                                             const ParsedBatch& block, const LateRecords& late)
 {
     const RecordColumns& records = block.records;
     std::vector<sql::Failures> all(plan.sources.size());
@@ -108,6 +115,8 @@ std::vector<sql::Failures> failuresOfRecords(const sql::Plan& plan,
     const bool isRetry = records.raw.front().empty();
     const std::size_t end = isRetry ? records.size() : records.reasons.stored();
     Bytes scratch;
+    // By table. A range must not contain a late row, whose correction would count for another.
+    std::vector<bool> mayExtend(all.size());
     for (std::size_t row = 0; row < std::min(end, records.size()); ++row) {
         const sql::SourceTable& table = plan.sources[records.sources[row]];
         sql::Failures& failures = all[records.sources[row]];
@@ -116,9 +125,15 @@ std::vector<sql::Failures> failuresOfRecords(const sql::Plan& plan,
             if (const auto retried = retriedRowOf(records.row(row, scratch)))
                 failures.push_back(
                     {sql::Failure::Kind::kRetract, idOfRejected(table, retried->offset)});
-        } else if (losesRow(records, row) && failures.size() >= sql::Failure::kDescribedMax) {
-            ++failures.back().rows;
-        } else if (losesRow(records, row)) {
+            mayExtend[records.sources[row]] = false;
+        } else if (!losesRow(records, row)) {
+            continue;
+        } else if (late.contains(row)) {
+            mayExtend[records.sources[row]] = false;
+        } else if (mayExtend[records.sources[row]]) {
+            extendToRejected(failures.back(), records.offset(row));
+        } else {
+            mayExtend[records.sources[row]] = failures.size() + 1 >= sql::Failure::kDescribedMax;
             constexpr std::size_t kRowBytesMax = 200;
             const bool isValue = records.reasons[row] == RejectReason::kColumnType;
             failures.push_back(

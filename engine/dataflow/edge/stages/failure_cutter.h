@@ -3,6 +3,7 @@
 // docs/internals/failures.md. Pure.
 #include "engine/connectors/format/parsed_batch.h"
 #include "engine/dataflow/edge/block_cutter.h"
+#include "engine/dataflow/edge/stages/late_records.h"
 #include "engine/query/pipeline/failure.h"
 #include "engine/query/pipeline/plan.h"
 
@@ -14,9 +15,11 @@ namespace foreshard {
 // then get the same text.
 std::vector<bool> tablesWithLines(const sql::Plan& plan, const StreamSchema& schema);
 // By table. A record of `foreshard retry` retracts the failure of the row that it corrects.
+// The records in `late` raise none.
 std::vector<sql::Failures> failuresOfRecords(const sql::Plan& plan,
                                              const std::vector<bool>& hasLines,
-                                             const ParsedBatch& block);
+                                             const ParsedBatch& block,
+                                             const LateRecords& late = {});
 // Those that reach the stage. `all` is by table or by stage, and may be empty.
 sql::Failures failuresFor(const sql::Stage& stage, bool fromSource,
                           std::span<const sql::Failures> all);

@@ -7,6 +7,7 @@
 #include "engine/connectors/format/row_reader.h"
 #include "engine/dataflow/edge/stages/failure_cutter.h"
 #include "engine/dataflow/edge/stages/input_portions.h"
+#include "engine/dataflow/edge/stages/late_records.h"
 #include "engine/dataflow/edge/stages/stage_framer.h"
 #include "engine/query/pipeline/batch_codec.h"
 #include "engine/query/pipeline/change_rows.h"
@@ -113,6 +114,21 @@ void setStreamTimes(sql::RowBatch& batch, const RecordColumns& records, std::int
     std::int64_t* to = batch.watermarks.materialize(batch.size());
     for (const Offset origin : batch.origins)
         *to++ = std::min(records.streamTimes[origin - records.firstOffset], limitMs);
+}
+
+// `tables` are those that reach the stage. `records` is null for the rows of a stage.
+LateRecords lateRecordsOf(const sql::Plan& plan, const sql::Stage& stage, const SourceSet& tables,
+                          const RecordColumns* records, std::span<const std::int64_t> limitsMs)
+{
+    if (records == nullptr || !plan.failsOnErrors() || !LateRecords::appliesTo(plan, stage))
+        return {};
+    std::vector<std::int64_t> ofInputs;
+    ofInputs.reserve(stage.inputs.size());
+    for (const sql::StageInput& input : stage.inputs)
+        ofInputs.push_back(input.fromSource
+                               ? leastLimitMs(limitsMs, SourceSet(tables).reset(input.from))
+                               : kNoTime);
+    return {plan, stage, *records, std::move(ofInputs)};
 }
 
 Status decodeOutputs(std::span<const StageOutput> outputs, sql::RowBatch& rows,
@@ -250,10 +266,22 @@ CutBlock StageCutter::cutSource(ParsedBatch& block, const Routing& routing,
                                               : accumulateStreamTimes(block.records);
     out.tables = countTables(*plan_, block.records, tables);
     addSourceFrames(block.records, routing, out);
-    std::vector<sql::Failures> failures = failuresOfRecords(*plan_, hasLines_, block);
+    const std::vector<sql::Failures> rejected = failuresOfRecords(*plan_, hasLines_, block);
+    std::vector<sql::Failures> ofValues(unheld.size());
     for (std::size_t i = 0; plan_->failsOnErrors() && i < unheld.size(); ++i)
         if (unheld[i].count > 0)
-            failures[i].push_back(sql::failureOf(std::exchange(unheld[i], {})));
+            ofValues[i].push_back(sql::failureOf(std::exchange(unheld[i], {})));
+    std::vector<sql::Failures> failures;
+    for (const sql::Stage& stage : plan_->stages) {
+        const SourceSet& reached = tables_[failures.size()];
+        sql::Failures& own = failures.emplace_back(failuresFor(stage, true, rejected));
+        if (routing.timed && !own.empty()) {
+            const auto late = lateRecordsOf(*plan_, stage, reached, &block.records, limitsMs);
+            if (!late.isEmpty())
+                own = failuresFor(stage, true, failuresOfRecords(*plan_, hasLines_, block, late));
+        }
+        own.append_range(failuresFor(stage, true, ofValues));
+    }
     out.status = feed(std::move(tables), failures, &block.records, limitsMs, routing, out);
     // A table has no count of its own, and the first stage always reads one.
     for (std::size_t i = 0; !out.valueErrors.empty() && i < unheld.size(); ++i)
@@ -293,13 +321,16 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, std::span<const sql::F
         const sql::Stage& stage = plan_->stages[index];
         out.valueErrors.emplace_back();
         // Failures precede the rows, so that a shard knows of them in time.
-        sql::Failures raised = failuresFor(stage, fromSource, failures);
+        sql::Failures raised =
+            fromSource && !failures.empty() ? failures[index] : failuresFor(stage, false, failures);
         if (isFed[index]) {
             addFailureFrames(*plan_, index, std::move(raised), firstFrame, out);
             continue;
         }
         const std::size_t firstOwnFrame = out.frames.size();
         InputPortions portions(stage, fromSource, plan_->failsOnErrors());
+        const LateRecords late = lateRecordsOf(*plan_, stage, tables_[index],
+                                               routing.timed ? records : nullptr, limitsMs);
         std::uint64_t offered = 0;
         for (std::size_t i = 0; i < stage.inputs.size(); ++i) {
             const sql::StageInput& input = stage.inputs[i];
@@ -309,10 +340,11 @@ Status StageCutter::feed(std::vector<sql::RowBatch> rows, std::span<const sql::F
                 portions.add(i, compiled.steps, sql::seedRow(records->firstOffset));
             } else if (sql::RowBatch& from = rows[input.from]; !from.origins.empty()) {
                 offered += from.size();
-                portions.add(i, compiled.steps,
-                             compiled.lastReader ? std::move(from)
-                             : compiled.reads    ? sql::copyColumns(from, *compiled.reads)
-                                                 : from);
+                sql::RowBatch own = compiled.lastReader ? std::move(from)
+                                    : compiled.reads    ? sql::copyColumns(from, *compiled.reads)
+                                                        : from;
+                late.mark(own);
+                portions.add(i, compiled.steps, std::move(own));
             }
         }
         std::uint64_t kept = 0;
@@ -370,6 +402,7 @@ std::uint64_t StageCutter::cutPortion(std::uint32_t index, std::vector<sql::RowB
         const sql::StageInput& input = stage.inputs[i];
         sql::RowBatch& batch = batches[i];
         if (batch.origins.empty()) continue;
+        if (records != nullptr) batch.slots.clear();  // see LateRecords::mark()
         sql::keepTopCandidates(receiver != nullptr ? *receiver : stage, input, batch);
         if (!input.isSeed) {
             kept += batch.size();

@@ -45,7 +45,8 @@ private:
         std::optional<sql::ColumnList> reads;  // the columns that the steps use; nothing: all
     };
 
-    // `rows` and `failures` are by source table if there are `records`, else by stage.
+    // With `records`, `rows` are by source table, and `failures` by the stage that gets them.
+    // Otherwise both are by the stage that has emitted them.
     Status feed(std::vector<sql::RowBatch> rows, std::span<const sql::Failures> failures,
                 const RecordColumns* records, std::span<const std::int64_t> limitsMs,
                 const Routing& routing, CutBlock& out) const;

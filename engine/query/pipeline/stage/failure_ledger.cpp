@@ -42,10 +42,16 @@ public:
         Bytes key = keyOf(failure);
         if (failure.id.front() == Failure::kRangeId) {
             const BytesView table = BytesView(key).substr(0, key.size() - sizeof(std::uint64_t));
-            map_.scanBack(key + '\0', [&](BytesView before, BytesView /*value*/) {
-                if (before.starts_with(table)) key = before;
+            const BytesView offset = BytesView(key).substr(table.size());
+            Bytes range;
+            // The id of a range is that of its first row, followed by the offset of its last.
+            map_.scanBack(key + Bytes(offset.size() + 1, '\xff'), [&](BytesView before, BytesView) {
+                if (before.starts_with(table) && before.size() > key.size()
+                    && before.substr(key.size()) >= offset)
+                    range = before;
                 return false;
             });
+            if (!range.empty()) key = std::move(range);
         }
         const std::optional<BytesView> stored = map_.find(key);
         if (!stored) return false;

@@ -42,7 +42,6 @@ public:
         return context_.tracking == FailureTracking::kFirstRows && found_ == Failure::kDescribedMax;
     }
 
-private:
     ValueErrors errorsOf(RowList part) const
     {
         RowBatch some;
@@ -56,6 +55,7 @@ private:
         return scratch.errors;
     }
 
+private:
     const RowBatch& rows_;
     const ColumnList& columns_;
     const Recompute& compute_;
@@ -70,7 +70,11 @@ void traceErrors(const RowBatch& rows, const ColumnList& columns, const Recomput
 {
     FS_CHECK(hasUntracedErrors(context));
     ErrorSearch errors(rows, columns, compute, context);
-    const std::uint64_t traced = errors.search(allRows(rows.size()));
+    std::vector<std::uint32_t> onTime = allRows(rows.size());
+    if (std::erase_if(onTime, [&](std::uint32_t row) { return rows.slots[row] == kLateSlot; }) > 0)
+        context.errors = onTime.empty() ? ValueErrors{} : errors.errorsOf(onTime);
+    if (context.errors.count == 0) return;
+    const std::uint64_t traced = errors.search(onTime);
     // A function that has run out of time may succeed when it is repeated.
     if (errors.found() == 0) return raiseUntracedErrors(context, rows.slots[0]);
     const std::uint64_t all = std::exchange(context.errors, {}).count;

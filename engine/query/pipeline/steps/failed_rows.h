@@ -11,6 +11,9 @@ namespace foreshard::sql {
 // Computes expressions on some rows, of which only the columns that it needs have cells.
 using Recompute = std::function<void(RowBatch&, ValueContext&)>;
 
+// The slot, until it is routed, of a row that its stage will drop as late. It has no failures.
+inline constexpr std::uint32_t kLateSlot = UINT32_MAX;
+
 // Whether `context` tracks failures, and has errors that no failure stands for yet.
 inline bool hasUntracedErrors(const ValueContext& context)
 {
