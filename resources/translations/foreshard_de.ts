@@ -2222,6 +2222,7 @@
     <message><source>Secret</source><translation>Secret</translation></message>
     <message><source>Reprocessing</source><translation>Neuverarbeitung</translation></message>
     <message><source>Job</source><translation>Job</translation></message>
+    <message><source>In error</source><translation>Fehlerhaft</translation></message>
     <message><source>Failing</source><translation>Schlägt fehl</translation></message>
     <message><source>Problem</source><translation>Problem</translation></message>
     <message><source>Jobs and objects</source><translation>Jobs und Objekte</translation></message>

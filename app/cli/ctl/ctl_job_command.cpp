@@ -164,12 +164,11 @@ Status runStatements(const CtlConnection& ctl, const std::string& sql)
         FS_TRY(const CommandReply reply,
                askAboutJob({ctl.origin, ctl.json, ctl.dryRun, {}}, command, false));
         FS_TRY(const StatementResult result, decodeFields<StatementResult>(reply.job));
-        if (std::exchange(command.task, command.task == 0 ? result.ticket : command.task) == 0)
-            command.sql = sql;
+        if (command.task == 0) command = {JobAction::kRunStatements, result.ticket, sql};
         if (!result.isDone) continue;
-        // The others are the statements' tags.
+        // The statements' tags are in capitals.
         for (const std::string& message : result.messages)
-            if (message.contains(':')) say(message, Tone::kWarning);
+            if (message != upperCase(message)) say(message, Tone::kWarning);
         return result.error.empty() ? Status{} : Error{Errc::kInvalid, result.error};
     }
 }
