@@ -173,9 +173,9 @@ set(CPACK_DEBIAN_PACKAGE_PRIORITY optional)
 
 set(CPACK_DEBIAN_ENGINE_PACKAGE_NAME foreshard)
 set(CPACK_DEBIAN_ENGINE_PACKAGE_SECTION net)
-set(CPACK_DEBIAN_ENGINE_PACKAGE_DEPENDS tzdata)
+set(CPACK_DEBIAN_ENGINE_PACKAGE_DEPENDS "nats-server, tzdata")
 set(CPACK_DEBIAN_ENGINE_PACKAGE_RECOMMENDS foreshard-predictor)
-set(CPACK_DEBIAN_ENGINE_PACKAGE_SUGGESTS "foreshard-console, foreshard-parquet, nats-server")
+set(CPACK_DEBIAN_ENGINE_PACKAGE_SUGGESTS "foreshard-console, foreshard-parquet")
 set(CPACK_DEBIAN_ENGINE_DESCRIPTION "stream processing engine with predictive sharding
 Foreshard partitions a data stream into shards by predicted load, gives each
 shard its own checkpoint interval, and moves running shards between nodes
@@ -188,7 +188,7 @@ set(CPACK_DEBIAN_CONSOLE_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_CONSOLE_PACKAGE_DEPENDS "libqt6svg6, qt6-svg-plugins | libqt6svg6 (<< 6.5)")
 # The engine's package contains the RocksDB module, which the console needs for spilled state, and
 # the bundled librdkafka.
-set(CPACK_DEBIAN_CONSOLE_PACKAGE_RECOMMENDS "foreshard, foreshard-predictor, fonts-dejavu-core, nats-server")
+set(CPACK_DEBIAN_CONSOLE_PACKAGE_RECOMMENDS "foreshard, foreshard-predictor, fonts-dejavu-core")
 set(CPACK_DEBIAN_CONSOLE_DESCRIPTION "desktop console for Foreshard stream processing
 The console is a live view of a Foreshard engine's shards, nodes, predicted and
 actual load, checkpoint timelines and control log. Shards can be moved between

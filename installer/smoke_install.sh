@@ -62,7 +62,6 @@ if [[ " ${names[*]} " == *" foreshard "* ]]; then
     foreshard results --data "$data/engine" --format csv
 
     echo "==> the README's example"
-    apt-get install -y --no-install-recommends nats-server
     # The last blocks read the result and stop the cluster. The job may need a moment.
     # shellcheck disable=SC2016
     script=$(sed -n '/^```sh$/,/^```$/{/^```/d;s/^foreshard results$/sleep 5; & >\/dev\/fd\/3/;p}' "$root/README.md")

@@ -32,6 +32,7 @@ Result<std::unique_ptr<DemoCluster>> DemoCluster::start(const std::string& folde
                                         "cluster",
                                         "init",
                                         "--name=m0",
+                                        "--partitions=1",
                                         "--data=" + cluster->data_,
                                         "--address=" + cluster->port_.address,
                                         "--sql=" + folder + "/shop.sql",

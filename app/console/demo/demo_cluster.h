@@ -1,9 +1,9 @@
 #pragma once
 // DemoCluster runs the demo's job on machines that are processes on this computer. It starts the
 // first one, and autoscaling starts the others. All end with this object or with its process. The
-// job is undivided, so that each machine adds exactly one node of capacity.
-#include "engine/server/local_cluster/reserved_port.h"
+// job has one partition, so each further machine is a guest that adds one node of capacity.
 #include "engine/server/provision/child_process.h"
+#include "engine/server/services/reserved_port.h"
 
 namespace foreshard {
 

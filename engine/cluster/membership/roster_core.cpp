@@ -137,6 +137,9 @@ Status leave(Roster& roster, const std::string& name)
 {
     const Machine* machine = machineNamed(roster, name);
     if (machine == nullptr) return {};  // said again
+    if (name == roster.brokerMachine)
+        return Error{Errc::kInvalid, name + " cannot leave: it runs the cluster's private broker"}
+            .withAdvice("take a backup, and restore it on another machine or with --replica");
     for (const MachineRole role : {MachineRole::kEdge, MachineRole::kNode}) {
         if (!machine->is(role) || countOf(roster, role) > 1) continue;
         return Error{Errc::kBusy, name + " is the only " + nameOf(role)

@@ -106,6 +106,8 @@ struct Roster {
     bool plainFirstSink = false;
     // The machine that runs `replica` as its private broker; empty: none. From data format 6 on.
     std::string brokerMachine = {};
+    // With `awaitsJob`: `partitions` was not given, so the first job gets its default number.
+    bool choosesPartitions = false;
     friend bool operator==(const Roster&, const Roster&) = default;
 };
 

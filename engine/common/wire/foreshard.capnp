@@ -1869,6 +1869,7 @@ struct Roster $message {
   clients @19 :List(ClientInvitation);
   plainFirstSink @20 :Bool;
   brokerMachine @21 :Text;
+  choosesPartitions @22 :Bool;
 }
 
 struct NodeLife {

@@ -53,32 +53,9 @@ public:
 
     Status put(const std::string& name, const Pieces& data) override
     {
-        const bool again = std::exchange(lastPut_, name) == name;
-        const std::uint64_t size = sizeOf(data);
-        Bytes manifest;
-        appendNumber(manifest, size);
-        manifest += Sha256().addAll(data).digest();
-        // A refused compare-and-swap is where the replicas of old servers begin to differ.
-        if (again) {
-            FS_TRY(const NatsMessage there, last(manifestOf(name)));
-            if (there && payloadOf(there).starts_with(manifest)) return {};
-        }
-        FS_TRY(const std::uint64_t chunkBytes, chunkSize());
-        PieceReader reader(data);
-        Bytes chunk(size < chunkBytes ? 0 : chunkBytes, '\0');
-        for (std::uint64_t k = 0; k < size / chunkBytes; ++k) {
-            reader.read(chunk.data(), chunk.size());
-            FS_TRY_STATUS(publish(chunkOf(name, k), chunk, false));
-        }
-        manifest.resize(kManifestHeadBytes + size % chunkBytes);
-        reader.read(manifest.data() + kManifestHeadBytes, size % chunkBytes);
-        FS_TRY(const bool first, publish(manifestOf(name), manifest, true));
-        if (first) return {};
-        FS_TRY(const NatsMessage there, last(manifestOf(name)));
-        if (there && payloadOf(there) == manifest) return {};
-        // The name is this content's alone, so what is there is damaged.
-        if (there) FS_TRY_STATUS(erase(there));
-        return damaged(name);
+        FS_TRY_STATUS(publishObject(name, data));
+        return jetstream::syncStream(link_->connection(), nats_->address(), stream_)
+            .during("write to the stream " + stream_);
     }
 
     Result<Bytes> get(const std::string& name) override
@@ -159,6 +136,36 @@ private:
         return prefix_ + name + "." + std::to_string(k);
     }
     jsCtx* js() const { return link_->jetStream(); }
+
+    Status publishObject(const std::string& name, const Pieces& data)
+    {
+        const bool again = std::exchange(lastPut_, name) == name;
+        const std::uint64_t size = sizeOf(data);
+        Bytes manifest;
+        appendNumber(manifest, size);
+        manifest += Sha256().addAll(data).digest();
+        // A refused compare-and-swap is where the replicas of old servers begin to differ.
+        if (again) {
+            FS_TRY(const NatsMessage there, last(manifestOf(name)));
+            if (there && payloadOf(there).starts_with(manifest)) return {};
+        }
+        FS_TRY(const std::uint64_t chunkBytes, chunkSize());
+        PieceReader reader(data);
+        Bytes chunk(size < chunkBytes ? 0 : chunkBytes, '\0');
+        for (std::uint64_t k = 0; k < size / chunkBytes; ++k) {
+            reader.read(chunk.data(), chunk.size());
+            FS_TRY_STATUS(publish(chunkOf(name, k), chunk, false));
+        }
+        manifest.resize(kManifestHeadBytes + size % chunkBytes);
+        reader.read(manifest.data() + kManifestHeadBytes, size % chunkBytes);
+        FS_TRY(const bool first, publish(manifestOf(name), manifest, true));
+        if (first) return {};
+        FS_TRY(const NatsMessage there, last(manifestOf(name)));
+        if (there && payloadOf(there) == manifest) return {};
+        // The name is this content's alone, so what is there is damaged.
+        if (there) FS_TRY_STATUS(erase(there));
+        return damaged(name);
+    }
 
     bool readsDirectly() const
     {

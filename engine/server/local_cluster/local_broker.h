@@ -2,11 +2,10 @@
 // The private nats-server of a local cluster. It listens on loopback and requires a random
 // password, so that other users of the computer cannot read or change the streams.
 #include "engine/server/local_cluster/local_folder.h"
-#include "engine/server/local_cluster/reserved_port.h"
+#include "engine/server/services/nats_server.h"
+#include "engine/server/services/reserved_port.h"
 
 namespace foreshard {
-
-class Launcher;
 
 // The broker of a cluster that does not exist yet.
 struct NewLocalBroker {
@@ -15,11 +14,8 @@ struct NewLocalBroker {
     std::string configText() const;
 
     ReservedPort port;
-    std::string password;
+    NatsLogin login;
 };
-
-// The absolute path of `given`, or if that is empty, of nats-server on the PATH or in /usr/sbin.
-Result<std::string> findNatsServer(const std::string& given);
 
 // Returns when the broker accepts clients. Does nothing if the folder has no private broker, or if
 // that is running. `program` is as for findNatsServer().

@@ -7,10 +7,10 @@
 #include "engine/common/env/real/posix_io.h"
 #include "engine/server/deploy/task_folder.h"
 #include "engine/server/host/program_paths.h"
-#include "engine/server/local_cluster/launcher.h"
 #include "engine/server/local_cluster/local_login.h"
 #include "engine/server/local_cluster/readiness.h"
 #include "engine/server/machine/cluster_client.h"
+#include "engine/server/services/launcher.h"
 
 #include <filesystem>
 

@@ -1,8 +1,8 @@
 #pragma once
 // The folder of a local cluster: a data directory and a log for each machine, and the files of the
 // private broker. docs/operating/clusters.md lists them. Starts no process.
-#include "engine/server/local_cluster/local_service.h"
 #include "engine/server/machine/machine_folder.h"
+#include "engine/server/services/local_service.h"
 
 #include <memory>
 

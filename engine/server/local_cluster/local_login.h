@@ -3,7 +3,7 @@
 // All machines use the same ports, each on a loopback address of its own, so one line of the
 // password file covers them.
 #include "engine/server/local_cluster/local_folder.h"
-#include "engine/server/local_cluster/reserved_port.h"
+#include "engine/server/services/reserved_port.h"
 
 namespace foreshard {
 

@@ -10,6 +10,9 @@
 
 namespace foreshard {
 
+// Its entry in a machine's data directory.
+inline constexpr const char* kPrivateBrokerFolder = "broker";
+
 // The address, password and certificate of a private broker.
 class NewPrivateBroker {
 public:
@@ -44,7 +47,7 @@ public:
     static Result<std::unique_ptr<PrivateBroker>> keepRunning(const std::string& dataDirectory,
                                                               const std::string& bind = {},
                                                               Warn warn = {});
-    // Stops the broker if this process started it, also before a restart in place.
+    // The last holder stops the broker. If that one is killed, the broker stops a second later.
     virtual ~PrivateBroker() = default;
 };
 

@@ -4,7 +4,7 @@
 #include "engine/connectors/broker/nats/jetstream_api.h"
 
 #include <fcntl.h>
-#include <filesystem>
+#include <utility>
 
 namespace foreshard {
 namespace {
@@ -47,10 +47,13 @@ Status StreamFiles::syncDefinition() const
 Status StreamFiles::sync()
 {
     if (store_.empty()) return {};
+    std::error_code error;
+    // A stream that was deleted and created again numbers its blocks anew.
+    const auto defined = std::filesystem::last_write_time(folder_ + "/meta.inf", error);
+    if (std::exchange(definedAt_, defined) != defined) newestBlock_ = 0;
     if (newestBlock_ == 0) FS_TRY_STATUS(syncDefinition());
     const std::string blocks = folder_ + "/msgs";
     std::uint64_t newest = newestBlock_;
-    std::error_code error;
     for (std::filesystem::directory_iterator file(blocks, error), end; !error && file != end;
          file.increment(error)) {
         const std::uint64_t block = jetstream::leadingNumber(file->path().filename().string());

@@ -4,6 +4,8 @@
 // version 2.9 has none. One thread at a time.
 #include "engine/common/base/result.h"
 
+#include <filesystem>
+
 namespace foreshard {
 
 // The private broker's folder, if this is a machine of a local cluster that has one. Else empty.
@@ -22,6 +24,7 @@ private:
 
     std::string store_;
     std::string folder_;
+    std::filesystem::file_time_type definedAt_;
     std::uint64_t newestBlock_ = 0;  // at the last sync; earlier blocks take no more messages
 };
 

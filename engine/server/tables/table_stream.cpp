@@ -137,7 +137,11 @@ public:
 
     Status sync() override
     {
-        const Status synced = files_.sync();
+        const bool asks = jetstream::syncsOnRequest(nats_->address());
+        if (asks) FS_TRY_STATUS(connect());
+        const Status synced =
+            asks ? jetstream::syncStream(link_->connection(), nats_->address(), spec_.name)
+                 : files_.sync();
         if (synced.ok()) return {};
         return sql::withState(
             sql::SqlState::kIoError,

@@ -28,6 +28,7 @@ constexpr Nanos kReplyWaitMin = 20ms;
 constexpr Nanos kMissingPatience = 10s;
 constexpr const char* kOutageAdvice =
     "check that most NATS servers are running and have free space";
+constexpr const char* kSyncAdvice = "check that machine's disk, and that its `serve` is running";
 constexpr const char* kMissingAdvice =
     "wait: a starting NATS server loads the stream, or else the machines repair it";
 
@@ -99,6 +100,8 @@ public:
                 return failed("the stream is missing", kMissingAdvice);
         }
         if (missing) return Error{Errc::kNotFound, "stream " + stream_ + " does not exist"};
+        // The writer will take the messages of a failed append for stored once it reads them.
+        if (owesSync_) FS_TRY_STATUS(syncFiles());
         doubtedSince_.reset();
         session_->link->succeeded();
         existed_ = session_->hasLeader = true;
@@ -184,6 +187,7 @@ private:
             session_->wakes.reset();
         }
         Exchange sending{subject_, &messages};
+        owesSync_ = true;
         FS_TRY_STATUS(publishSome(sending));
         return PendingAppend([this, sending]() -> Positions {
             FS_TRY(const std::vector<NatsMessage> replies, complete(sending));
@@ -194,12 +198,20 @@ private:
                 if (sequence <= std::exchange(last, sequence)) return refused(reply);
                 positions.push_back(sequence - 1);
             }
+            FS_TRY_STATUS(syncFiles());
             if (last < end_) session_->reader.reset();
             end_ = last;
             natsConnection_PublishString(connection(), wakeSubject_.c_str(),
                                          std::to_string(last).c_str());
             return positions;
         });
+    }
+
+    Status syncFiles()
+    {
+        const Status synced = jetstream::syncStream(connection(), address_, stream_);
+        owesSync_ = !synced.ok();
+        return synced.ok() ? Status{} : failed(synced.error().message, kSyncAdvice);
     }
 
     // Nothing: no consumer serves this read.
@@ -354,6 +366,7 @@ private:
     std::uint64_t end_ = 0;  // the stream reaches at least this far
     std::size_t meanBytes_ = kMessageBytesMax / 4;
     bool existed_ = false;
+    bool owesSync_ = false;
     LogClock::time_point askedAt_;
     std::optional<LogClock::time_point> doubtedSince_;
     LogThread thread_;

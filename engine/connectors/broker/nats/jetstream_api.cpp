@@ -76,6 +76,27 @@ Status deleteStream(const NatsClient& client, const std::string& stream)
     return Error{Errc::kUnavailable, natsReason(status)}.during("delete the stream " + stream);
 }
 
+bool syncsOnRequest(const BrokerAddress& address)
+{
+    const auto wanted = address.settings.find("sync.files");
+    return wanted != address.settings.end() && wanted->second == "true";
+}
+
+Status syncStream(natsConnection* connection, const BrokerAddress& address,
+                  const std::string& stream)
+{
+    constexpr std::chrono::milliseconds kSyncTimeout = 5s;
+    if (!syncsOnRequest(address)) return {};
+    NatsMessage reply;
+    const natsStatus status = natsConnection_RequestString(Into(reply), connection, kSyncSubject,
+                                                           stream.c_str(), kSyncTimeout.count());
+    if (status == NATS_OK && payloadOf(reply) == kSynced) return {};
+    return Error{Errc::kUnavailable,
+                 "the broker's machine has not synced its files ("
+                     + (status == NATS_OK ? readable(payloadOf(reply), 300) : natsReason(status))
+                     + ')'};
+}
+
 natsStatus lastMessage(NatsMessage& message, jsCtx* context, const std::string& stream,
                        const std::string& subject)
 {

@@ -29,6 +29,16 @@ Error creationError(const BrokerAddress& address, const std::string& stream, nat
 // Blocks. A missing stream is no error.
 Status deleteStream(const NatsClient& client, const std::string& stream);
 
+// nats-server acknowledges a message before it is on disk. The machine of a private broker syncs
+// the stream's files on request (engine/server/services/FORMAT.md).
+inline constexpr const char* kSyncSubject = "_FORESHARD.sync";
+inline constexpr const char* kSynced = "ok";
+bool syncsOnRequest(const BrokerAddress& address);
+// Blocks until all acknowledged messages are on disk. Does nothing unless syncsOnRequest(). The
+// error has only the cause.
+Status syncStream(natsConnection* connection, const BrokerAddress& address,
+                  const std::string& stream);
+
 // The newest message on the subject. `message` stays null if there is none, or no such stream.
 natsStatus lastMessage(NatsMessage& message, jsCtx* context, const std::string& stream,
                        const std::string& subject);

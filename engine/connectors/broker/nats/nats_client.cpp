@@ -1,5 +1,6 @@
 #include "engine/connectors/broker/nats/nats_client.h"
 
+#include "engine/common/base/hex.h"
 #include "engine/connectors/format/nearest_name.h"
 #include "engine/connectors/format/readable.h"
 
@@ -20,7 +21,8 @@ Status checkNames(const BrokerSettings& settings)
 {
     static const std::vector<std::string> kNames = {
         "auth.user",    "auth.password", "auth.token", "auth.creds", "auth.nkey", "auth.seed",
-        "tls.required", "tls.ca",        "tls.cert",   "tls.key",    "tls.name"};
+        "tls.required", "tls.ca",        "tls.cert",   "tls.key",    "tls.name",  "tls.pinned",
+        "sync.files"};
     for (const auto& [name, value] : settings) {
         if (isRegistrySetting(name)) continue;
         if (std::find(kNames.begin(), kNames.end(), name) == kNames.end())
@@ -69,6 +71,9 @@ Status setTls(natsOptions* options, const BrokerSettings& settings)
     FS_TRY_STATUS(accepted(natsOptions_SetSecure(options, true)));
     if (const char* file = valueOf(settings, "tls.ca"))
         FS_TRY_STATUS(accepted(natsOptions_LoadCATrustedCertificates(options, file)));
+    if (const char* hex = valueOf(settings, "tls.pinned"))
+        FS_TRY_STATUS(
+            accepted(natsOptions_SetCATrustedCertificates(options, fromHex(hex).c_str())));
     if (const char* file = valueOf(settings, "tls.cert"))
         FS_TRY_STATUS(accepted(
             natsOptions_LoadCertificatesChain(options, file, valueOf(settings, "tls.key"))));

@@ -46,8 +46,9 @@ private:
 };
 
 // Of the settings auth.user, auth.password, auth.token, auth.creds (a file), auth.nkey with
-// auth.seed (a file), tls.required, tls.ca, tls.cert with tls.key (files) and tls.name. Waits for
-// nothing. kInvalid: a setting. REQUIRES: `address` is from withSettingsFile().
+// auth.seed (a file), tls.required, tls.ca, tls.cert with tls.key (files) and tls.name. A private
+// broker has tls.pinned (its certificate in hex) and sync.files. Waits for nothing. kInvalid: a
+// setting. REQUIRES: `address` is from withSettingsFile().
 Result<NatsOptions> natsOptionsFor(const BrokerAddress& address);
 
 // Blocks about kNatsPatience for each server. A connection that is lost stays closed, with nothing

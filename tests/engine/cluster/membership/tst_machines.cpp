@@ -215,6 +215,9 @@ private Q_SLOTS:
         QCOMPARE(codeOf(changed(roster, token, join, 101)), Errc::kReadOnly);
         QCOMPARE(codeOf(changed(roster, edge, join, 0)), Errc::kReadOnly);
         QCOMPARE(codeOf(changed(roster, token, LeaveAsked{"one"}, 0)), Errc::kReadOnly);
+        Roster withBroker = roster;
+        withBroker.brokerMachine = "one";
+        QCOMPARE(codeOf(changed(withBroker, edge, LeaveAsked{"one"}, 0)), Errc::kInvalid);
         const Roster left = *changed(roster, edge, LeaveAsked{"one"}, 0);
         const Roster joined = *changed(left, token, join, 100);
         QCOMPARE(machineNamed(joined, "three")->node.value, 0U);

@@ -1,4 +1,4 @@
-#include "engine/server/local_cluster/reserved_port.h"
+#include "engine/server/services/reserved_port.h"
 
 #include "engine/common/env/real/posix_io.h"
 

@@ -1,4 +1,4 @@
-#include "engine/server/local_cluster/local_service.h"
+#include "engine/server/services/local_service.h"
 
 #include "engine/common/env/real/files/lock_probe.h"
 #include "engine/common/env/real/posix_io.h"

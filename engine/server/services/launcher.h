@@ -1,8 +1,7 @@
 #pragma once
-// Starts the services of one `start` and watches them while the command waits. Knows nothing
-// of clusters.
-#include "engine/server/local_cluster/local_service.h"
+// Starts the services of one command and watches them while it waits. Knows nothing of clusters.
 #include "engine/server/provision/child_process.h"
+#include "engine/server/services/local_service.h"
 
 namespace foreshard {
 

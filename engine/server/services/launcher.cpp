@@ -1,4 +1,4 @@
-#include "engine/server/local_cluster/launcher.h"
+#include "engine/server/services/launcher.h"
 
 #include "engine/common/env/real/posix_io.h"
 
@@ -6,7 +6,6 @@
 #include <cstdio>
 #include <fcntl.h>
 #include <sys/file.h>
-#include <sys/stat.h>
 #include <thread>
 
 namespace foreshard {
@@ -52,11 +51,7 @@ Status Launcher::startBroker(const LocalService& service, std::vector<std::strin
     FS_TRY(const UniqueFd lock, openPrivate(path, O_RDWR | O_CREAT, "open lock"));
     if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0 || ::ftruncate(lock.get(), 0) != 0)
         return posixError(errno, "lock", path);
-    // The broker's files have the rows of pushed tables, and it inherits this mask.
-    const mode_t mask = ::umask(S_IRWXG | S_IRWXO);
-    Result<Started> spawned = spawn(service, std::move(arguments), lock);
-    ::umask(mask);
-    FS_TRY(Started started, std::move(spawned));
+    FS_TRY(Started started, spawn(service, std::move(arguments), lock));
     const pid_t process = started.process->id();
     brokers_.push_back(std::move(started));
     return writeAt(lock.get(), std::to_string(process) + '\n', 0, path);
