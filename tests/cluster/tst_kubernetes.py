@@ -107,6 +107,12 @@ class Kubernetes(ElasticTest, MovingTest):
         self.until(lambda status: len(status["machines"]) == 2 and not status["recovery_count"])
         self.assert_all_counted()
 
+    def test_the_example_job_is_valid_sql(self):
+        text = (MANIFESTS / "job.sql").read_text()
+        self.assertIn("kafka:9092", text)
+        (self.folder / "job.sql").write_text(text.replace("kafka:9092", self.host.at("kafka")))
+        self.assertIn("customer", self.call("explain", "--sql", self.folder / "job.sql").stdout)
+
     def test_with_a_mock_and_the_address_of_a_pods_environment(self):
         server = self.start_mock()
         self.host.environment.update(KUBERNETES_SERVICE_HOST="127.0.0.1",
