@@ -88,7 +88,7 @@ class ModelRecording(ModelTrial):
                    "--shards", "4", "--listen", self.endpoint)
         settings = self.prepare("cluster")
         self.addCleanup(self.call, "stop", "--data", "c")
-        self.call("start", "--config", settings, "--data", "c", "--machines", 2)
+        self.call("start", "--config", settings, "--data", "c", "--machines", 2, "--partitions", 2)
         ratios = {self.endpoint: [], f"ipc://{self.folder}/c/m0/ctl.sock": []}
         time.sleep(20)
         for _ in range(asked("SECONDS", 300) // 10):

@@ -170,7 +170,7 @@ class Recovery(ProgramTest):
             f'{name} = "{value}"' for name in ("policy", "predictor")
             if (value := asked(name.upper(), ""))))
         self.addCleanup(self.call, "stop", "--data", "c")
-        self.call("start", "--config", "job.toml", "--data", "c")
+        self.call("start", "--config", "job.toml", "--data", "c", "--partitions", 3)
 
     def start_input(self):
         self.orders.publisher.start()

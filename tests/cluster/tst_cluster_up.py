@@ -125,6 +125,56 @@ class ClusterUp(ProgramTest):
         self.finish_up(self.start_up("--data", self.cluster, folder=self.folder / "orders"))
         self.assert_results(self.orders)
 
+    def serve(self, data):
+        process = self.enterContext(
+            subprocess.Popen([PROGRAM, "serve", "--data", data], cwd=self.folder))
+        self.addCleanup(process.terminate)
+        return process
+
+    def partition_count(self):
+        return len(json.loads(self.call("status", "--json").stdout)["partitions"])
+
+    def test_a_single_file_gets_one_partition(self):
+        self.write_job("path = 'orders/0.jsonl'")
+        self.up("--sql", "job.sql", "--machines", 2)
+        self.assertEqual(self.partition_count(), 1)
+
+    def test_the_first_deployed_job_gets_a_partition_for_each_machine_that_can_read(self):
+        self.up("--machines", 2)
+        self.call("deploy", "job.sql")
+        self.assert_results(self.orders)
+        self.assertEqual(self.partition_count(), 2)
+
+    def test_the_first_machine_keeps_an_encrypted_broker_running(self):
+        first, second = self.cluster / "m0", self.cluster / "m1"
+        self.cluster.mkdir()
+        token = self.call("cluster", "init", "--data", first, "--name", "m0", "--sql", "job.sql",
+                          "--address", f"127.0.0.1:{reserve_port()}").stdout.strip()
+        machine = self.serve(first)
+        self.call("cluster", "join", "--data", second, "--name", "m1", "--token", token)
+        self.assert_results(self.orders)
+        port = re.search(r"@127.0.0.1:(\d+)", (first / "broker/address").read_text())[1]
+        with socket.create_connection(("127.0.0.1", int(port))) as client:
+            greeting = json.loads(client.makefile().readline().removeprefix("INFO"))
+        self.assertTrue(greeting["tls_required"] and greeting["auth_required"])
+        self.assertIn("runs the cluster's private broker",
+                      self.call("cluster", "leave", "--data", first, code=2).stderr)
+
+        os.kill(int((first / "broker/nats.pid").read_text()), signal.SIGKILL)
+        self.send(100)
+        self.assert_results(self.orders)
+
+        machine.kill()
+        machine.wait()
+        self.wait_for(lambda: not self.processes())
+        machine = self.serve(first)
+        self.send(100)
+        self.assert_results(self.orders)
+        machine.terminate()
+        self.assertEqual(machine.wait(120), 0)
+        self.assertRaises(ConnectionRefusedError, socket.create_connection,
+                          ("127.0.0.1", int(port)))
+
     def push(self, host, port, number):
         """Whether the machine has stored the row."""
         password = self.read("foreshard-cluster/pgpass").strip().split(":")[-1]

@@ -82,7 +82,7 @@ class LocalCluster:
         (self.folder / "job.toml").write_text('[run]\nsql = "job.sql"\n')
         cleanups.callback(subprocess.run, [program, "stop", "--data", "c"],
                           cwd=self.folder, capture_output=True)
-        self.call("start", "--config", "job.toml", "--data", "c")
+        self.call("start", "--config", "job.toml", "--data", "c", "--partitions", "3")
 
     def call(self, *words):
         return output_of(self.program, *words, cwd=self.folder)

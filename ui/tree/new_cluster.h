@@ -13,7 +13,7 @@ inline constexpr char kClusterNamePattern[] = "[A-Za-z0-9][A-Za-z0-9_-]{0,31}";
 
 struct NewCluster {
     QString name = {};
-    int machines = 3;  // and as many partitions
+    int machines = 3;
     // HOST:PORT. If set, only the first machine is created, and the others join from elsewhere.
     std::string address = {};
     std::string broker = {};       // --replica

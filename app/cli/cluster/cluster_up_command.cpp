@@ -12,6 +12,7 @@
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/local_cluster/local_cluster.h"
 #include "engine/server/local_cluster/local_login.h"
+#include "engine/server/partition/default_partitions.h"
 #include "engine/server/partition/partition_options.h"
 
 #include <algorithm>
@@ -57,6 +58,17 @@ Status useBrokerOfSource(InitFlags& job, const LocalFolder& folder)
     return {};
 }
 
+Status choosePartitions(InitFlags& job, std::uint32_t machines)
+{
+    Roster& roster = job.roster;
+    roster.partitions = 1;
+    roster.choosesPartitions = roster.awaitsJob;
+    if (roster.awaitsJob || !job.from.empty()) return {};
+    FS_TRY(const RunWords words, jobWordsOf(job, roster.settings));
+    FS_TRY(roster.partitions, defaultPartitions(words, roster, machines));
+    return {};
+}
+
 // Checks the job, and creates no file.
 Result<NewLocalCluster> planLocalCluster(const UpFlags& flags, const LocalFolder& folder)
 {
@@ -69,7 +81,7 @@ Result<NewLocalCluster> planLocalCluster(const UpFlags& flags, const LocalFolder
     fresh.machines = flags.machines != 0 ? flags.machines : kUsualMachineCount;
     FS_TRY_STATUS(
         checkEndpoint("--data: its socket", folder.machine(fresh.machines - 1).localEndpoint()));
-    if (job.roster.partitions == 0) job.roster.partitions = fresh.machines;
+    if (job.roster.partitions == 0) FS_TRY_STATUS(choosePartitions(job, fresh.machines));
     if (!job.from.empty()) FS_TRY_STATUS(openSavedJob(job));
     FS_TRY_STATUS(useBrokerOfSource(job, folder));
     if (job.roster.replica.empty()) {
@@ -211,7 +223,7 @@ void addUpOptions(CLI::App& command, UpFlags& flags)
     addOption(command, "--machines N", flags.machines, "number of machines (default: 3)")
         ->check(CLI::Range(1U, LocalLayout::kMostMachines));
     addOption(command, "--partitions N", flags.job.roster.partitions,
-              "number of partitions (default: that of the machines)")
+              "number of partitions (default: as many as can read the input, up to --machines)")
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
     addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.job.roster.replica,
               "broker for the partition logs (default: that of the source, or else a private "

@@ -128,12 +128,8 @@ private:
         FS_TRY_STATUS(folder_.lock({1s, [](const std::string&) {}, [] { return false; }}));
         FS_TRY_STATUS(folder_.store({1, QDir::homePath().toStdString()}));
         const std::string data = folder_.machine(0).path;
-        std::vector<std::string> words{"init",
-                                       "--no-job",
-                                       "--name=" + LocalFolder::machineName(0),
-                                       "--address=" + wanted.address,
-                                       "--replica=" + wanted.broker,
-                                       "--partitions=" + std::to_string(wanted.machines)};
+        std::vector<std::string> words{"init", "--no-job", "--name=" + LocalFolder::machineName(0),
+                                       "--address=" + wanted.address, "--replica=" + wanted.broker};
         if (!wanted.checkpoints.empty()) words.push_back("--checkpoints=" + wanted.checkpoints);
         FS_TRY(std::string token, run(std::move(words), data));
         if (Outcome started = onCluster({"start"}); !started.ok()) {

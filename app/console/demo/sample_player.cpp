@@ -9,7 +9,7 @@ namespace {
 
 // The shell's standard input closes when the console ends, however it does.
 constexpr char kSampleClusterScript[] =
-    R"("$0" start --sql "$1/job.sql" --data "$1/cluster" || exit; read -r _; )"
+    R"("$0" start --sql "$1/job.sql" --partitions 3 --data "$1/cluster" || exit; read -r _; )"
     R"("$0" stop --timeout 5 --data "$1/cluster")";
 
 Error sampleDiskFull()

@@ -115,6 +115,7 @@ private:
             if (std::ranges::count(kFlagOptions, name) > 0) job_.flags[flag] = text;
             if (name == "rewrite") FS_TRY_STATUS(takeRewrite(object, lowerCase(text)));
             if (name != "partitions") continue;
+            job_.choosesPartitions = false;
             const char* const end = text.data() + text.size();
             if (std::from_chars(text.data(), end, job_.partitions = 0).ptr != end
                 || job_.partitions == 0 || job_.partitions > kJobPartitionsMax)

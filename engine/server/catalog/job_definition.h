@@ -27,6 +27,7 @@ struct JobDefinition {
     std::string sql = {};
     std::map<std::string, std::string> flags = {};  // of `foreshard run`, without the dashes
     std::uint32_t partitions = 1;
+    bool choosesPartitions = true;  // the option was not given, so a new job gets the default
     std::map<std::string, std::uint64_t> streams = {};  // by the tables' names in `sql`
 
     // The generation of the job in a backup, whose replication slots are no longer needed.

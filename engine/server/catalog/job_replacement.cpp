@@ -80,8 +80,9 @@ Status planJobChange(const StatementScope& scope, const CatalogObject* replaced,
         FS_TRY_STATUS(inheritOnError(scope, *replaced, object));
         if (differOnlyInSpelling(replaced->definition, object.definition))
             object.definition = replaced->definition;
-        FS_TRY(const JobDefinition stored, definitionLike(scope, *replaced, *replaced));
+        FS_TRY(JobDefinition stored, definitionLike(scope, *replaced, *replaced));
         FS_TRY(wanted, definitionLike(scope, *replaced, object));
+        if (!wanted.choosesPartitions) stored.partitions = replaced->job.partitions;
         facts.isSameQuery = differOnlyInTuning(stored, wanted);
     }
     facts.examine = [&](const ChangePlan& plan) -> Status {

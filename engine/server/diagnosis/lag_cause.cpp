@@ -43,6 +43,23 @@ std::string inLine(std::uint32_t line)
     return line == 0 ? "" : " in line " + std::to_string(line);
 }
 
+// More partitions help if there are both inputs and machines for them.
+std::string adviceOnCapacity(const ClusterSnapshot& status)
+{
+    std::uint64_t inputs = 0;
+    for (const PartitionSnapshot& one : status.partitions)
+        inputs += one.inputCount;
+    // Each further table has an input of its own, which says nothing about dividing one.
+    inputs -= std::min<std::uint64_t>(inputs, std::max(status.source.tables.size(), 1UZ) - 1);
+    const auto nodes = std::ranges::count_if(status.machines, [](const MachineSnapshot& one) {
+        return one.roles.contains("node") && !one.leaving;
+    });
+    const std::uint64_t useful = std::min(inputs, static_cast<std::uint64_t>(nodes));
+    if (useful <= status.partitions.size()) return "rebalance, or add processors or machines";
+    return "more partitions would read the input in parallel: run `foreshard ctl job repartition "
+           + std::to_string(useful) + '`';
+}
+
 class LagAnalysis {
 public:
     LagAnalysis(const ClusterSnapshot& status, const FlowTrend& trend)
@@ -132,7 +149,7 @@ public:
                     .advice = "index the table's key, or cache its rows",
                     .stage = top_.stage,
                     .line = lineOf(top_.stage)};
-        const char* const advice = "rebalance, or add processors or machines";
+        const std::string advice = adviceOnCapacity(status_);
         if (top_.kind == WorkKind::kOperators || top_.kind == WorkKind::kFunctions)
             return {.code = finding::kSlowStage,
                     .text = stageName(top_.stage) + takes(shareOfStage()),

@@ -1,5 +1,6 @@
 fs_add_module(server_partition
-    SOURCES broker_watch.cpp predecessor.cpp server_trials.cpp settings_change.cpp
+    SOURCES broker_watch.cpp default_partitions.cpp
+        predecessor.cpp server_trials.cpp settings_change.cpp
         detail_service.cpp machine_alerts.cpp machine_history.cpp storage_bounds.cpp view_service.cpp
         folder_cleaner.cpp partition_copies.cpp partition_options.cpp partitioned_host.cpp worker/worker.cpp
         partition_resink.cpp worker/worker_advice.cpp worker/worker_channel.cpp worker/worker_processes.cpp

@@ -1,5 +1,6 @@
 #include "engine/server/partition/catalog_jobs.h"
 
+#include "engine/cluster/membership/roster_core.h"
 #include "engine/common/model/job/job.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/database_changes.h"
@@ -11,6 +12,7 @@
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/server/config/config_line.h"
 #include "engine/server/host/pipeline_options.h"
+#include "engine/server/partition/default_partitions.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/server_trials.h"
 #include "engine/server/partition/sink_rewrite.h"
@@ -115,6 +117,12 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
     FS_TRY(const RunWords cluster, machine.readSettings(here.roster.settings));
     const Bytes lines = settingLinesOf(definition, cluster);
     FS_TRY(const RunWords words, checkedWords(machine, machine.writeSettings(lines, {})));
+    if (definition.choosesPartitions) {
+        // checkedOptions() reports an invalid job below.
+        const auto chosen = defaultPartitions(words, rosterOfJob(here.roster, job),
+                                              countOf(here.roster, MachineRole::kNode));
+        if (chosen.ok()) job.partitions = *chosen;
+    }
     const Roster roster = rosterOfJob(here.roster, job);
     FS_TRY(const EngineHostOptions options, checkedOptions(words, roster));
     const StreamSchema& schema = options.edge.schema;

@@ -17,7 +17,7 @@ class OnACluster(RandomMigrations, PostgresSourceTest, seeds="1..1"):
 
     def start_job(self):
         (self.folder / "job.sql").write_text(self.sql_text)
-        job = () if (self.folder / "up").exists() else ("--sql", "job.sql")
+        job = () if (self.folder / "up").exists() else ("--sql", "job.sql", "--partitions", 3)
         self.call("start", "--data", "up", "--keep-failing", *job)
 
     def stop_job(self, draw=None):

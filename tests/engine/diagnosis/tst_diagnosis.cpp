@@ -93,6 +93,20 @@ private Q_SLOTS:
         QVERIFY(diagnosis.summary.starts_with("20 s behind and growing: "));
     }
 
+    void growingLag_withInputsAndMachinesToSpare_advisesMorePartitions()
+    {
+        ClusterSnapshot status = threeControlMachines();
+        status.time = {{.kind = WorkKind::kParsing, .load = kOneNode}};
+        const auto adviceFor = [&status](std::uint64_t inputs, std::size_t tables) {
+            status.partitions = {{.state = PartitionState::kRunning, .inputCount = inputs}};
+            status.source.tables.resize(tables);
+            return diagnosisAfter(20, status, std::identity()).findings.at(0).advice;
+        };
+        QVERIFY(adviceFor(2, 1).contains("`foreshard ctl job repartition 2`"));
+        QVERIFY(!adviceFor(1, 1).contains("repartition"));
+        QVERIFY(!adviceFor(2, 2).contains("repartition"));
+    }
+
     void rejectedRows_withoutAKnownCause_endTheirSentence()
     {
         ClusterSnapshot status = runningJob();

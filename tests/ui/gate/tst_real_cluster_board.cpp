@@ -113,7 +113,9 @@ private Q_SLOTS:
         append(u"job.sql"_s,
                "CREATE TABLE t (k TEXT) WITH (path = 'in.csv');"
                "CREATE MATERIALIZED VIEW v AS SELECT k, count(*) AS n FROM t GROUP BY k");
-        QVERIFY(!run(u"start --data c --sql job.sql --config run.toml --timeout 120"_s).isEmpty());
+        QVERIFY(!run(u"start --data c --sql job.sql --config run.toml --partitions 3 "
+                     "--timeout 120"_s)
+                     .isEmpty());
         connect(&feed_, &QTimer::timeout, this, [this] {
             ++rows_;
             append(u"in.csv"_s, "hot\nhot\nhot\nhot\nk" + QByteArray::number(rows_ % 50) + '\n');
