@@ -106,6 +106,8 @@ struct Roster {
     bool plainFirstSink = false;
     // The machine that runs `replica` as its private broker; empty: none. From data format 6 on.
     std::string brokerMachine = {};
+    // With `awaitsJob`: `partitions` was not given, so the first job gets its default number.
+    bool choosesPartitions = false;
     // CatalogJob::id, where the list stands for a job of the catalog; see rosterOfJob().
     std::uint64_t job = 0;
     friend bool operator==(const Roster&, const Roster&) = default;

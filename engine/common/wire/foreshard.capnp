@@ -1869,7 +1869,8 @@ struct Roster $message {
   clients @19 :List(ClientInvitation);
   plainFirstSink @20 :Bool;
   brokerMachine @21 :Text;
-  job @22 :UInt64;
+  choosesPartitions @22 :Bool;
+  job @23 :UInt64;
 }
 
 struct NodeLife {

@@ -1,5 +1,6 @@
 #include "engine/server/partition/catalog_jobs.h"
 
+#include "engine/cluster/membership/roster_core.h"
 #include "engine/common/model/job/job.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/database_changes.h"
@@ -13,6 +14,7 @@
 #include "engine/server/catalog/definitions.h"
 #include "engine/server/config/config_line.h"
 #include "engine/server/host/pipeline_options.h"
+#include "engine/server/partition/default_partitions.h"
 #include "engine/server/partition/job_slots.h"
 #include "engine/server/partition/logged_position.h"
 #include "engine/server/partition/partition_options.h"
@@ -145,6 +147,12 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
     FS_TRY(const RunWords cluster, machine.readSettings(here.roster.settings));
     const Bytes lines = settingLinesOf(definition, cluster);
     FS_TRY(const RunWords words, checkedWords(machine, machine.writeSettings(lines, {})));
+    if (definition.choosesPartitions) {
+        // checkedOptions() reports an invalid job below.
+        const auto chosen = defaultPartitions(words, rosterOfJob(here.roster, job),
+                                              countOf(here.roster, MachineRole::kNode));
+        if (chosen.ok()) job.partitions = *chosen;
+    }
     const Roster roster = rosterOfJob(here.roster, job);
     FS_TRY(const EngineHostOptions options, checkedOptions(words, roster));
     const StreamSchema& schema = options.edge.schema;
