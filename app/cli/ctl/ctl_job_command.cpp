@@ -4,6 +4,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/ctl/ctl_flags.h"
 #include "app/settings/add_option.h"
+#include "engine/common/base/letter_case.h"
 #include "engine/common/model/job/event_time.h"
 #include "engine/common/model/job/sql_lexer.h"
 #include "engine/common/model/scaling/job_reports.h"

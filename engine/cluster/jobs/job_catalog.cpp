@@ -310,17 +310,17 @@ CatalogObject& JobCatalog::storeJob(const Roster& changed)
         std::ranges::find(objects, changed.job, [](const auto& one) { return one.job.id; });
     FS_CHECK(changed.job != 0 && object != objects.end());
     CatalogJob& job = object->job;
-    JobChanges& changes = job.changes;
+    JobChanges& steps = job.changes;
     if (changed.generation != job.generation()) {
-        changes.earlier.push_back({job.generation(), job.partitions});
-        changes.generation = changed.generation;
+        steps.earlier.push_back({job.generation(), job.partitions});
+        steps.generation = changed.generation;
     }
-    if (changes.earlier.size() > kGenerationsKept) {
-        dropped.push_back(storageOfGeneration(job, changes.earlier.front()));
-        changes.earlier.erase(changes.earlier.begin());
+    if (steps.earlier.size() > kGenerationsKept) {
+        dropped.push_back(storageOfGeneration(job, steps.earlier.front()));
+        steps.earlier.erase(steps.earlier.begin());
     }
-    ++changes.revision;
-    changes.change = changed.change;
+    ++steps.revision;
+    steps.change = changed.change;
     job.partitions = changed.partitions;
     job.sinkStream = changed.runStream;
     job.settings = changed.settings;

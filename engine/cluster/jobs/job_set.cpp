@@ -276,9 +276,7 @@ void JobSet::addTo(PartitionMachine::Options& machine)
     machine.drainOtherJobs = std::bind_front(&JobSet::drain, this);
     machine.askJob = [this](const std::string& from, const std::string& key,
                             const RosterAsked& asked) {
-        if (leader_ != nullptr && leader_->hasCatalog())
-            leader_->changes().ask(key, asked,
-                                   std::bind_front(&MachineDoor::answer, &machine_->door(), from));
+        askJob(key, asked, std::bind_front(&MachineDoor::answer, &machine_->door(), from));
     };
 }
 
@@ -301,6 +299,12 @@ JobMachine& JobSet::add(const CatalogJob& job, PartitionWorkers& workers, LogSin
         if (leader_ != nullptr) leader_->coordinate();
     }));
     return *added;
+}
+
+void JobSet::askJob(const std::string& key, const RosterAsked& asked,
+                    const std::function<void(RosterAnswered)>& answer)
+{
+    if (leader_ != nullptr && leader_->hasCatalog()) leader_->changes().ask(key, asked, answer);
 }
 
 void JobSet::remove(std::uint64_t id)

@@ -36,6 +36,9 @@ public:
     void remove(std::uint64_t id);
     // To the leader, which may never receive it.
     void order(CatalogOrder order);
+    // As JobChanger::ask(). Only the leader answers.
+    void askJob(const std::string& key, const RosterAsked& asked,
+                const std::function<void(RosterAnswered)>& answer);
     bool leads() const { return leader_ != nullptr; }
 
 private:

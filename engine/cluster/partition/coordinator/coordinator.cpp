@@ -196,7 +196,8 @@ void Coordinator::serve(ServiceNetwork& network,
                                [this](bool lends) { view_.setLends(lends); },
                                std::bind_front(&Coordinator::audit, this),
                                [this]() -> const Roster& { return roster(); },
-                               scope_.advance};
+                               scope_.advance,
+                               scope_.lastSeq};
     for (const MakeCoordinatorService& make : services)
         services_.all.push_back(make(port));
 }

@@ -14,8 +14,8 @@ namespace foreshard {
 // Which of the cluster's jobs a coordinator is for. All of it outlives the coordinator.
 struct CoordinatorScope {
     JobLoads* loads = nullptr;
-    // The highest number of a status or event of the machine's earlier coordinators. Clients ignore
-    // lower ones, and a coordinator may be replaced within a term.
+    // The highest number of a status, event or savepoint round of the machine's earlier
+    // coordinators. Lower ones are ignored, and a coordinator may be replaced within a term.
     std::uint64_t* lastSeq = nullptr;
     // Of a job that a statement has created. Null: the deployed job, with the keeper's roster.
     const Roster* roster = nullptr;

@@ -33,6 +33,7 @@ struct CoordinatorPort {
     // The membership list, with the settings and the generation of the coordinator's job.
     std::function<const Roster&()> job = {};
     AdvanceJob advance = {};
+    std::uint64_t* lastSeq = nullptr;  // see CoordinatorScope
 };
 
 class CoordinatorService {

@@ -29,7 +29,7 @@ bool hasMovingPartition(const PartitionTable& table)
 
 SavepointCoordinator::SavepointCoordinator(CoordinatorPort port)
     : port_(std::move(port)),
-      ask_{port_.log.term() << kRoundBitsPerTerm},
+      ask_{std::max(port_.log.term() << kRoundBitsPerTerm, *port_.lastSeq)},
       listener_(port_.services.listen(kSavepointService, port_.env.strand,
                                       std::bind_front(&SavepointCoordinator::heard, this)))
 {
@@ -142,6 +142,7 @@ void SavepointCoordinator::beginRound()
     roundIsOpen_ = step.has_value();
     if (!step) return;
     ask_ = {ask_.round + 1, *step};
+    *port_.lastSeq = std::max(*port_.lastSeq, ask_.round);
     reports_.clear();
     roundAt_ = port_.env.strand.now();
     ask();
