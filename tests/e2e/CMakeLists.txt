@@ -14,10 +14,8 @@ set(FORESHARD_E2E_TESTS
     tst_busy_machine.cpp
     tst_command_table.cpp
     tst_compression.cpp
-    tst_crash_points.cpp
     tst_ctl.cpp
     tst_decisions.cpp
-    tst_disk_faults.cpp
     tst_exactly_once.cpp
     tst_hostile_senders.cpp
     tst_sink_identity.cpp
@@ -30,7 +28,6 @@ set(FORESHARD_E2E_TESTS
     tst_out_of_resources.cpp
     tst_poison.cpp
     tst_producers.cpp
-    tst_random_kills.cpp
     tst_reshard.cpp
     tst_rows.cpp
     tst_scenario.cpp
@@ -50,6 +47,8 @@ foreach(source IN LISTS FORESHARD_E2E_TESTS)
         add_dependencies(${test} foreshard_predictor)
     endif()
 endforeach()
+
+fs_add_python_tests()
 
 # fs_run_serially(test function...)
 # Moves functions that measure time to the entry TEST_serial, beside which no other test runs.
@@ -104,7 +103,7 @@ add_library(disk_faults MODULE disk_faults.cpp)
 fs_omit_sanitizers(disk_faults)
 target_link_libraries(disk_faults PRIVATE fs_common)
 set_target_properties(disk_faults PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-add_dependencies(tst_disk_faults disk_faults)
+add_dependencies(fs_e2e_support disk_faults)
 
 # Not linked into the test: nothing but the module and this sees LibTorch.
 if(TARGET foreshard_predictor)

@@ -5,24 +5,6 @@
 #include <QFile>
 
 namespace foreshard::e2e {
-namespace {
-
-constexpr qint64 kTornBytes = 40;  // more than a head, less than any record
-
-bool tearNewest(const QString& journal)
-{
-    const QStringList segments =
-        QDir(journal).entryList({QStringLiteral("*.seg")}, QDir::Files, QDir::Name);
-    if (segments.isEmpty()) return false;
-    // An empty newest segment has nothing to repeat; any older record does.
-    QFile first(journal + u'/' + segments.first());
-    QFile newest(journal + u'/' + segments.last());
-    if (!first.open(QIODevice::ReadOnly) || !newest.open(QIODevice::Append)) return false;
-    const QByteArray torn = first.read(kTornBytes);
-    return torn.size() == kTornBytes && newest.write(torn) == kTornBytes;
-}
-
-}  // namespace
 
 bool copyFolder(const QString& from, const QString& to)
 {
@@ -37,18 +19,6 @@ bool copyFolder(const QString& from, const QString& to)
             return false;
     }
     return true;
-}
-
-int tearTails(const QString& data)
-{
-    QStringList journals{data + QStringLiteral("/control")};
-    const QString boxes = data + QStringLiteral("/box");
-    for (const QString& name : QDir(boxes).entryList(QDir::Dirs | QDir::NoDotAndDotDot))
-        journals.append(boxes + u'/' + name);
-    for (const QString& journal : journals) {
-        if (!tearNewest(journal)) return -1;
-    }
-    return static_cast<int>(journals.size());
 }
 
 }  // namespace foreshard::e2e

@@ -8,9 +8,4 @@ namespace foreshard::e2e {
 // be copied.
 bool copyFolder(const QString& from, const QString& to);
 
-// Appends a part of the first record of the newest segment of each journal below `data` to that
-// segment, as a crash in the middle of a write leaves it. Checkpoint journals are left out: what
-// is not listed there is never looked at. The number of torn files; -1 when one failed.
-int tearTails(const QString& data);
-
 }  // namespace foreshard::e2e

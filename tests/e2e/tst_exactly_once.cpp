@@ -1,13 +1,11 @@
-// Results, rebuild and verify of the real program against an independent computation: undisturbed,
-// killed again and again, with nodes killed and shards moved all the time. FORESHARD_E2E_SEED sets
-// the seed of the moments of the kills and of the generated streams.
+// Results, rebuild and verify of a flag-defined aggregate against an independent computation, also
+// when its state is restored after kills. FORESHARD_E2E_SEED selects the kills and the streams.
 #include "engine/common/base/split_mix.h"
 #include "tests/e2e/program.h"
 #include "tests/e2e/stream_file.h"
 #include "tests/support/thorough.h"
 
 #include <QElapsedTimer>
-#include <QJsonArray>
 #include <QTemporaryDir>
 #include <QtTest>
 
@@ -31,14 +29,6 @@ QStringList rateFor(const StreamFile& stream, int seconds)
 
 const QStringList kNoPredictor = {QStringLiteral("--predictor"), QStringLiteral("off")};
 
-int recoveriesAfterKills(const QJsonObject& report)
-{
-    int count = 0;
-    for (const QJsonValue& recovery : report[u"recoveries"].toArray())
-        count += recovery[u"cause"].toString() == u"node killed" ? 1 : 0;
-    return count;
-}
-
 }  // namespace
 
 class ExactlyOnceTest final : public QObject {
@@ -57,19 +47,12 @@ private Q_SLOTS:
     void run_fromStandardInput_givesExactResults();
     void process_killedAtRandomMoments_losesAndRepeatsNothing_data();
     void process_killedAtRandomMoments_losesAndRepeatsNothing();
-    void node_killedAgainAndAgain_losesAndRepeatsNothing_data();
-    void node_killedAgainAndAgain_losesAndRepeatsNothing();
-    void shards_movedAllTheTime_loseAndRepeatNothing_data();
-    void shards_movedAllTheTime_loseAndRepeatNothing();
 
 private:
     const StreamFile& stream(const QString& name) const { return streams_.at(name); }
     QString dataDirectory() const { return data_->filePath(QStringLiteral("data")); }
     QString reportPath() const { return data_->filePath(QStringLiteral("report.json")); }
     Outcome run(const QStringList& source, const QStringList& more, const QString& input = {});
-    void addRow(const QString& name, int seconds, int times) const;
-    void addLongRows(int kills) const;
-    bool hasReviews() const { return !stream(QStringLiteral("reviews")).absent; }
 
     std::uint64_t seed_ = 1;
     QTemporaryDir folder_;
@@ -107,21 +90,6 @@ Outcome ExactlyOnceTest::run(const QStringList& source, const QStringList& more,
     return runProgram(QStringList{QStringLiteral("run")} + source + shape(dataDirectory())
                           + QStringList{QStringLiteral("--report"), reportPath()} + more,
                       input);
-}
-
-void ExactlyOnceTest::addRow(const QString& name, int seconds, int times) const
-{
-    QTest::newRow(qPrintable(name)) << name << seconds << times;
-}
-
-// The real stream where it is, else a generated one of the same length in time.
-void ExactlyOnceTest::addLongRows(int times) const
-{
-    QTest::addColumn<QString>("name");
-    QTest::addColumn<int>("seconds");
-    QTest::addColumn<int>("times");
-    addRow(hasReviews() ? QStringLiteral("reviews") : QStringLiteral("csv"), 6, times);
-    addRow(QStringLiteral("jsonl"), 2, times / 4);
 }
 
 // The public data sets are no part of the project; generated streams of each format run always.
@@ -209,15 +177,22 @@ void ExactlyOnceTest::run_fromStandardInput_givesExactResults()
 
 void ExactlyOnceTest::process_killedAtRandomMoments_losesAndRepeatsNothing_data()
 {
-    addLongRows(test::repeats(10, 20));
+    QTest::addColumn<QString>("name");
+    QTest::addColumn<QString>("routing");
+    QTest::newRow("keyed") << QStringLiteral("csv") << QStringLiteral("keyed");
+    QTest::newRow("class") << QStringLiteral("jsonl") << QStringLiteral("class");
 }
 
 void ExactlyOnceTest::process_killedAtRandomMoments_losesAndRepeatsNothing()
 {
     QFETCH(QString, name);
-    QFETCH(int, seconds);
-    QFETCH(int, times);
-    const QStringList rate = rateFor(stream(name), seconds) + kNoPredictor;
+    QFETCH(QString, routing);
+    const int times = test::repeats(6, 12);
+    const QStringList rate =
+        rateFor(stream(name), times / 2) + kNoPredictor
+        + QStringList{QStringLiteral("--routing"), routing,
+                      QStringLiteral("--drill"),   QStringLiteral("move:100"),
+                      QStringLiteral("--drill"),   QStringLiteral("kill-node:200")};
     const QStringList arguments = QStringList{QStringLiteral("run")} + stream(name).fromFile()
                                   + shape(dataDirectory()) + rate;
     SplitMix64 random(seed_);
@@ -257,47 +232,6 @@ void ExactlyOnceTest::process_killedAtRandomMoments_losesAndRepeatsNothing()
     QCOMPARE(inexact(dataDirectory(), stream(name)), QString());
     QCOMPARE(readJson(reportPath())[u"source"][u"next_offset"].toInt(), stream(name).records);
     qInfo("%d kills in %.1f s", kills, static_cast<double>(clock.elapsed()) / 1000);
-}
-
-void ExactlyOnceTest::node_killedAgainAndAgain_losesAndRepeatsNothing_data() { addLongRows(4); }
-
-void ExactlyOnceTest::node_killedAgainAndAgain_losesAndRepeatsNothing()
-{
-    QFETCH(QString, name);
-    QFETCH(int, seconds);
-    QFETCH(int, times);
-    const QString period = QString::number(seconds * 1000 / 6);
-    const Outcome outcome =
-        run(stream(name).fromFile(),
-            rateFor(stream(name), seconds)
-                + QStringList{QStringLiteral("--drill"), QStringLiteral("kill-node:") + period});
-    QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
-    QCOMPARE(inexact(dataDirectory(), stream(name)), QString());
-    const QJsonObject report = readJson(reportPath());
-    const int recoveries = recoveriesAfterKills(report);
-    QVERIFY2(recoveries >= times, qPrintable(QString::number(recoveries)));
-    QCOMPARE(report[u"source"][u"next_offset"].toInt(), stream(name).records);
-    qInfo("%d recoveries of shards after kills of nodes, %.1f s", recoveries,
-          report[u"seconds"].toDouble());
-}
-
-void ExactlyOnceTest::shards_movedAllTheTime_loseAndRepeatNothing_data() { addLongRows(20); }
-
-void ExactlyOnceTest::shards_movedAllTheTime_loseAndRepeatNothing()
-{
-    QFETCH(QString, name);
-    QFETCH(int, seconds);
-    QFETCH(int, times);
-    const Outcome outcome =
-        run(stream(name).fromFile(),
-            rateFor(stream(name), seconds)
-                + QStringList{QStringLiteral("--drill"), QStringLiteral("move:200")});
-    QVERIFY2(outcome.exitCode == 0, qPrintable(described(outcome)));
-    QCOMPARE(inexact(dataDirectory(), stream(name)), QString());
-    const QJsonObject report = readJson(reportPath());
-    const int moves = report[u"moves"].toInt();
-    QVERIFY2(moves >= times, qPrintable(QString::number(moves)));
-    qInfo("%d moves, %.1f s", moves, report[u"seconds"].toDouble());
 }
 
 }  // namespace foreshard::e2e

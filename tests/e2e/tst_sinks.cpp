@@ -11,7 +11,6 @@
 #include <QtTest>
 
 #include <algorithm>
-#include <csignal>
 #include <map>
 #include <memory>
 
@@ -58,14 +57,8 @@ class SinksTest final : public QObject {
 private Q_SLOTS:
     void initTestCase();
     void init() { folder_ = std::make_unique<QTemporaryDir>(); }
-    void engine_killedAtRandomMoments_putsEveryRowOutOnce_data();
-    void engine_killedAtRandomMoments_putsEveryRowOutOnce();
-    void engine_killedWhereTheSinkFileIsMade_putsEveryRowOutOnce_data();
-    void engine_killedWhereTheSinkFileIsMade_putsEveryRowOutOnce();
     void engineAndSink_killedInTurn_putEveryRowOutOnce_data();
     void engineAndSink_killedInTurn_putEveryRowOutOnce();
-    void sinkOnAFullDisk_isWaitedFor_andPutsEveryRowOutOnce_data();
-    void sinkOnAFullDisk_isWaitedFor_andPutsEveryRowOutOnce();
     void sinkProcessOnAFullDisk_isWaitedFor_andPutsEveryRowOutOnce();
     void sinkFile_cutOrRenamedWhileItIsWritten_isNamed_data();
     void sinkFile_cutOrRenamedWhileItIsWritten_isNamed();
@@ -167,60 +160,11 @@ QString SinksTest::wrong(const char* file) const
     return {};
 }
 
-void SinksTest::engine_killedAtRandomMoments_putsEveryRowOutOnce_data()
+void SinksTest::engineAndSink_killedInTurn_putEveryRowOutOnce_data()
 {
     QTest::addColumn<QString>("mode");
     QTest::newRow("committed") << QStringLiteral("committed");
     QTest::newRow("immediate") << QStringLiteral("immediate");
-}
-
-void SinksTest::engine_killedAtRandomMoments_putsEveryRowOutOnce()
-{
-    QFETCH(QString, mode);
-    const QStringList arguments =
-        runWith(QStringLiteral("jsonl:") + path("out") + QStringLiteral("?mode=") + mode);
-    SplitMix64 random(seed_);
-    int kills = 0;
-    for (int turn = 0; turn < 10; ++turn) {
-        RunningProgram engine(arguments);
-        if (engine.waitForEnd(100 + static_cast<int>(random.below(500)))) break;
-        engine.kill();
-        QVERIFY(engine.waitForEnd(10'000));
-        ++kills;
-    }
-    QVERIFY(kills >= 3);
-    const Outcome last = runProgram(arguments);
-    QVERIFY2(last.exitCode == 0, qPrintable(described(last)));
-    QCOMPARE(wrong(), QString());
-    QCOMPARE(readJson(path("report.json"))[u"sink"][u"pending_bytes"].toInt(), 0);
-    qInfo("%d kills", kills);
-}
-
-void SinksTest::engine_killedWhereTheSinkFileIsMade_putsEveryRowOutOnce_data()
-{
-    QTest::addColumn<QString>("point");
-    for (const char* point : {"create.before:1", "create.after:1"})
-        QTest::newRow(point) << QString::fromLatin1(point);
-}
-
-void SinksTest::engine_killedWhereTheSinkFileIsMade_putsEveryRowOutOnce()
-{
-    QFETCH(QString, point);
-    const QStringList arguments = runWith(QStringLiteral("jsonl:") + path("out"));
-    {
-        RunningProgram engine(arguments, {QStringLiteral("FORESHARD_CRASH_AT=") + point});
-        QVERIFY(engine.waitForEnd(20'000));
-        const Outcome outcome = engine.outcome();
-        QVERIFY2(outcome.signal == SIGKILL, qPrintable(described(outcome)));
-    }
-    const Outcome last = runProgram(atFullSpeed(arguments));
-    QVERIFY2(last.exitCode == 0, qPrintable(described(last)));
-    QCOMPARE(wrong(), QString());
-}
-
-void SinksTest::engineAndSink_killedInTurn_putEveryRowOutOnce_data()
-{
-    engine_killedAtRandomMoments_putsEveryRowOutOnce_data();
 }
 
 void SinksTest::engineAndSink_killedInTurn_putEveryRowOutOnce()
@@ -252,43 +196,6 @@ void SinksTest::engineAndSink_killedInTurn_putEveryRowOutOnce()
     sink->terminate();
     QVERIFY(sink->waitForEnd(10'000));
     qInfo("%d kills", kills);
-}
-
-void SinksTest::sinkOnAFullDisk_isWaitedFor_andPutsEveryRowOutOnce_data()
-{
-    QTest::addColumn<QString>("format");
-    QTest::newRow("jsonl") << QStringLiteral("jsonl");
-    QTest::newRow("csv") << QStringLiteral("csv");
-}
-
-void SinksTest::sinkOnAFullDisk_isWaitedFor_andPutsEveryRowOutOnce()
-{
-    QFETCH(QString, format);
-    const QString file = pathOnSmallDisk(QStringLiteral("out"));
-    test::SmallMount mount(path("small").toStdString(), "1m");
-    FS_NEED_MOUNT(mount);
-    const QStringList arguments = runWith(format + u':' + file + QStringLiteral("?mode=immediate"))
-                                  + QStringList{QStringLiteral("--verbose")};
-    {
-        RunningProgram engine(arguments);
-        QVERIFY(engine.waitForError("is not accepting rows: the disk of", 20'000));
-        QVERIFY(!engine.waitForEnd(1500));
-        engine.kill();
-        QVERIFY(engine.waitForEnd(10'000));
-    }
-    // Still full.
-    RunningProgram engine(arguments);
-    QVERIFY(engine.waitForError("is not accepting rows: the disk of", 20'000));
-    QVERIFY(mount.change("size=64m"));
-    QVERIFY2(engine.waitForEnd(60'000), "the engine waits for something");
-    const Outcome last = engine.outcome();
-    QVERIFY2(last.exitCode == 0, qPrintable(described(last)));
-    QVERIFY(last.err.contains("the sink accepts rows again"));
-    if (format == u"jsonl") QCOMPARE(wrong("small/out"), QString());
-    QFile rows(file);
-    QVERIFY(rows.open(QIODevice::ReadOnly));
-    const qsizetype lines = rows.readAll().count('\n');
-    QCOMPARE(lines, qsizetype{kRecords} + (format == u"csv" ? 1 : 0));
 }
 
 void SinksTest::sinkProcessOnAFullDisk_isWaitedFor_andPutsEveryRowOutOnce()

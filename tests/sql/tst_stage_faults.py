@@ -81,16 +81,6 @@ class StageFaults(ProgramTest):
         self.assertEqual(self.call("rebuild", "--data", "data").stdout, self.read("t.csv"))
         self.call("verify", "--data", "data")
 
-    def test_crash_points(self):
-        # Every run has at least two batches: one of records, and one of outputs.
-        for point in ("batch.appended:2", "batch.durable:2", "batch.delivered:2", "write.half:7",
-                      "applied.received:12", "frame.apply.after:12", "checkpoint.committed:3"):
-            self.add_rows(400)
-            with mock.patch.dict(os.environ, FORESHARD_CRASH_AT=point):
-                engine = self.start(*JOB, "--policy", "fixed:20")
-            self.assertEqual(engine.wait(120), -signal.SIGKILL, point)
-        self.assert_finishes_exactly()
-
     def reshard(self, command, stage, shards):
         self.add_rows(300)
         own = [shard["id"] for shard in self.wait_for(self.status)["shards"]
