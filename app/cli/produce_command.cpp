@@ -243,8 +243,7 @@ void addProduceCommand(CLI::App& app, int& exitCode)
               "indefinitely")
         ->check(CLI::Range(0.0, 1e9));
     addOption(*command, "--chunks FILE", flags->chunks,
-              "append PRODUCER CHUNK FIRST-LINE LAST-LINE for each chunk; a cluster with --ack "
-              "local reports lost input by chunk");
+              "append PRODUCER CHUNK FIRST-LINE LAST-LINE for each chunk");
     addOption(*command, "FILE FILE", flags->file,
               "JSON lines, or any lines if the engine uses zmq:ENDPOINT?format=lines; - is "
               "standard input")

@@ -2,9 +2,10 @@
 // `foreshard resink`: a sink written anew.
 #include "app/cli/commands.h"
 #include "app/cli/run/run_settings.h"
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/server/host/engine_sink_door.h"
 #include "engine/server/partition/partition_resink.h"
-#include "engine/server/partition/undivided/edge_folder.h"
+#include "engine/server/services/private_broker.h"
 #include "app/settings/add_option.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/job/directory/resink.h"
@@ -146,15 +147,14 @@ Result<ResinkReport> resinkDirectoryOrCluster(const PartitionResink& request)
     const MachineFolder folder{
         std::filesystem::absolute(request.options.data, unknown).lexically_normal()};
     if (const Result<Membership> here = folder.read(); here.ok()) {
-        const bool isPartitioned = here->roster.partitions > 0;
-        if (!isPartitioned && !here->self.is(MachineRole::kEdge)) return resink(request.options);
+        if (isUndivided(here->roster)) return checkIsConverted(here->roster).error();
         FS_TRY(const RunWords words, runWordsOf(here->roster.settings));
-        if (isPartitioned) return resinkPartitions(folder, *here, words, request);
-        FS_TRY_STATUS(refreshEdgeFolder(folder, *here, words, request.options.log));
+        FS_TRY(const auto broker, PrivateBroker::keepRunning(folder.path));
+        return resinkPartitions(folder, *here, words, request);
     }
     if (!request.only && !request.startEmpty) return resink(request.options);
     return Error{Errc::kInvalid,
-                 "--partition and --start-empty need a partitioned cluster: remove the flag"};
+                 "--partition and --start-empty need a cluster: remove the flag"};
 }
 
 int runResink(PartitionResink request)

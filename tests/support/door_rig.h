@@ -32,6 +32,7 @@ public:
         Roster made;
         made.cluster = kCluster;
         made.version = 1;
+        made.partitions = 1;
         made.machines = {machine("edge", 'a', "edge", 0), machine("voter", 'b', "control", 1),
                          machine("one", 'c', "node", 0), machine("two", 'd', "node", 1)};
         made.settings = "password";

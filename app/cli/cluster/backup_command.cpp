@@ -4,7 +4,6 @@
 #include "app/cli/origin.h"
 #include "app/cli/run/run_settings.h"
 #include "app/settings/add_option.h"
-#include "engine/cluster/membership/cluster_rules.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/cluster/partition/savepoint/savepoint_messages.h"
@@ -38,8 +37,7 @@ Status backUpTheCluster(const BackupFlags& flags)
     request.to = flags.backup;
     request.stops = flags.stops;
     request.isCatalogOnly = flags.isCatalogOnly;
-    // An undivided job is restored as a run, whose only remedy for a sink may be a full `resink`.
-    request.withHistory = flags.withHistory || rulesOf(request.here.roster).keepsAllInput;
+    request.withHistory = flags.withHistory;
     request.patience = std::chrono::seconds(flags.timeout);
     request.ask = std::bind_front(askLeaderThrough, request.folder);
     request.say = request.sayProgress = [](const std::string& text) { say(text); };

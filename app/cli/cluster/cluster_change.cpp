@@ -28,18 +28,6 @@
 namespace foreshard {
 namespace {
 
-Status checkHasGenerations(const InitFlags& flags, const Roster& roster)
-{
-    if (roster.replica.empty())
-        return Error{Errc::kUnsupported,
-                     "--partitions, --reprocess and changes of the query need a broker"}
-            .withAdvice("take a backup, and restore it with `foreshard restore` and --replica");
-    if (!rulesOf(roster).dividesJob && flags.roster.partitions == 0)
-        return Error{Errc::kInvalid, "a new generation has partitions, which every node may run"}
-            .withAdvice("add --partitions, which may be 1");
-    return checkIsConverted(roster);
-}
-
 // The stored plan has the shuffles of the old generation. Only reprocessing compiles the job again.
 Result<Bytes> nextSettings(const InitFlags& flags, const Roster& roster, bool reprocesses)
 {
@@ -127,15 +115,12 @@ bool readsSameInputs(const JobEdit& edit)
 bool hasStoredRows(const std::vector<SinkUri>& stored, const Roster& before, const ChangePlan& plan,
                    const SinkUri& sink)
 {
-    // In a new generation, the files and subjects of an undivided job get other names.
-    Roster after = before;
-    if (plan.edit) after.partitions = partitionCountOf(before);
     const std::string output =
         plan.edit ? storedOutputOf(*plan.edit, sink).value_or(sink.output) : sink.output;
     return std::ranges::any_of(stored, [&](const SinkUri& one) {
         return one.output == output
                && isSameSink(sinkOfPartition(one, before, 0).uri,
-                             sinkOfPartition(sink, after, 0).uri);
+                             sinkOfPartition(sink, before, 0).uri);
     });
 }
 
@@ -207,7 +192,7 @@ ClusterChange::ClusterChange(Options options) : options_(std::move(options))
 ChangeFacts ClusterChange::gatherFacts() const
 {
     ChangeFacts facts{.hasJob = !roster_.awaitsJob,
-                      .partitions = partitionCountOf(roster_),
+                      .partitions = roster_.partitions,
                       .isFailing = options_.task && options_.task->replacesFailingJob,
                       .hasSavepoint = options_.savepoint.has_value()};
     const Result<SinkSettings> stored = jobOfSettings(flags_, roster_.settings, roster_);
@@ -248,12 +233,10 @@ Result<ChangePlan> ClusterChange::plan(const ChangeRequest& request)
 
 Result<NextGeneration> ClusterChange::beginGeneration() const
 {
-    FS_TRY_STATUS(checkHasGenerations(flags_, roster_));
+    FS_TRY_STATUS(checkIsConverted(roster_));
     NextGeneration next;
     next.cluster.folder = flags_.folder;
     next.cluster.here = options_.here;
-    // So that sinkClusterOf() leads to the stream of an undivided job too.
-    next.cluster.here.roster.runStream = outputStreamOf(roster_, 0);
     FS_TRY(next.cluster.words, runWordsOf(roster_.settings));
     next.cluster.patience = options_.patience;
     next.cluster.ask = std::bind_front(askLeaderThrough, flags_.folder);
@@ -280,10 +263,6 @@ Status ClusterChange::examine(ChangePlan& plan)
     if (const auto wanted = sql::decodePlan(next.words.storedPlan);
         wanted.ok() && (plan.edit || plan.discards))
         std::ranges::move(notesOnInheritance(*wanted), std::back_inserter(plan.notes));
-    if (!rulesOf(roster_).dividesJob)
-        plan.notes.emplace_back(
-            "the job becomes partitioned: every node receives its settings, and files and NATS "
-            "subjects get a name per partition");
     generations_[plan.method] = std::move(next);
     return {};
 }

@@ -44,6 +44,7 @@ namespace {
 
 constexpr std::int64_t kHourMs = 3'600'000;
 constexpr std::uint32_t kUsualHours = 24;
+constexpr MachineRoles kRolesOfToken = (1U << kNames<MachineRole>.size()) - 1;
 
 struct ClusterFlags : InitFlags, GenerationFlags {
     std::string token;
@@ -75,9 +76,6 @@ Result<Machine> machineOf(const InitFlags& flags, MachineRoles usual)
 Status checkPlaces(const InitFlags& flags)
 {
     const Roster& roster = flags.roster;
-    if (roster.checkpoints.empty())
-        return Error{Errc::kInvalid,
-                     "nodes need shared checkpoint storage: specify --checkpoints or --replica"};
     FS_TRY_STATUS(checkRepositoryUri(roster.checkpoints).during("--checkpoints"));
     if (roster.checkpoints.starts_with("dir:") && !roster.checkpoints.starts_with("dir:/"))
         return Error{Errc::kInvalid,
@@ -127,26 +125,23 @@ Status checkServers(const InitFlags& flags, const EngineHostOptions& engine)
     return {};
 }
 
-MachineRoles rolesOfToken(const Roster& roster)
-{
-    const MachineRoles edge = roster.replica.empty() ? 0 : bitOf(MachineRole::kEdge);
-    return edge | bitOf(MachineRole::kControl) | bitOf(MachineRole::kNode)
-           | bitOf(MachineRole::kPredictor);
-}
-
 Result<Roster> createFirstMachine(const InitFlags& flags, const EngineHostOptions& engine,
                                   Machine first)
 {
     const auto log = [](LogLevel, std::string_view text) { say(text); };
-    if (flags.saved && rulesOf(flags.roster).usesMachineFolder)
-        return restoreUndivided(flags, engine, first, log);
+    if (flags.saved && flags.saved->partitions == 0 && flags.roster.plainFirstSink)
+        return restoreRunAsCluster(flags, engine, first, log);
     if (flags.saved) return continueSavedJob(flags, engine, first);
-    if (holdsRun(flags.folder))
+    if (holdsRun(flags.folder)) {
+        FS_TRY(const auto broker, startPrivateBroker(flags));
         return takeOverRun(flags.folder, engine, flags.roster, first, log)
             .during("cannot take over the data directory");
+    }
     FS_TRY(first.key, flags.folder.prepare());
     FS_TRY(Roster roster, founded(flags.roster, first));
     roster.version += flags.roster.version;  // recovered partitions refuse older settings
+    if (flags.needsConversion) roster.partitions = 0;
+    if (flags.broker) FS_TRY_STATUS(flags.broker->store(flags.folder.path));
     FS_TRY_STATUS(flags.folder.keep(roster));
     return roster;
 }
@@ -165,20 +160,38 @@ void sayNextStep(const MachineFolder& folder, const Machine& self, const std::st
         + "): start it with `foreshard serve --data " + folder.path + '`');
 }
 
-Status choosePartitionBroker(InitFlags& flags)
+// Without --partitions, the first machine is the only one that could read.
+Status choosePartitions(InitFlags& flags)
 {
     Roster& roster = flags.roster;
-    FS_TRY(const RunWords words, jobWordsOf(flags, roster.settings));
-    FS_TRY_STATUS(partitionedJobOptions(words, roster));
-    if (roster.replica.empty()) {
-        FS_TRY(roster.replica, replicaOfSource(words));
+    const bool isGiven = roster.partitions != 0;
+    roster.plainFirstSink = !isGiven;
+    FS_TRY_STATUS(openSavedJob(flags));
+    if (!isGiven) roster.partitions = flags.saved ? std::max(1U, flags.saved->partitions) : 1;
+    if (!flags.saved) return {};
+    roster.runStream = flags.saved->sinkStream;
+    if (flags.saved->partitions != 0) roster.plainFirstSink = flags.saved->plainFirstSink;
+    return {};
+}
+
+Status chooseBroker(InitFlags& flags)
+{
+    Roster& roster = flags.roster;
+    if (!roster.awaitsJob) {
+        FS_TRY(const RunWords words, jobWordsOf(flags, roster.settings));
+        FS_TRY_STATUS(partitionedJobOptions(words, roster));
+        if (roster.replica.empty()) {
+            FS_TRY(roster.replica, replicaOfSource(words));
+        }
     }
+    if (!roster.replica.empty()) return {};
+    FS_TRY(flags.broker, NewPrivateBroker::plan(flags.folder.path, withHostDefaults(flags.machine)));
+    flags.broker->nameIn(roster);
     return {};
 }
 
 Status checkBroker(const Roster& roster)
 {
-    if (roster.replica.empty()) return {};
     FS_TRY_STATUS(openBrokerLogs(roster.replica, 1).during("--replica"));
     if (!roster.checkpoints.empty() || !roster.replica.starts_with("kafka:")) return {};
     return Error{Errc::kInvalid,
@@ -191,17 +204,14 @@ Status checkClusterWithoutJob(const InitFlags& flags)
     FS_TRY(const RunWords words, runWordsOf(flags.roster.settings).during(flags.configFile()));
     if (words.hasSql() || !words.source.empty() || !flags.from.empty() || holdsRun(flags.folder))
         return Error{Errc::kInvalid, "--no-job conflicts with the given job: remove one of them"};
-    if (flags.roster.partitions == 0 || flags.roster.replica.empty() || flags.roster.localAck)
-        return Error{Errc::kInvalid,
-                     "--no-job creates a partitioned cluster: add --partitions and --replica, "
-                     "and omit --ack"};
     return {};
 }
 
 Result<EngineHostOptions> optionsOfSettings(const InitFlags& flags, const Roster& roster)
 {
     FS_TRY(RunWords words, jobWordsOf(flags, roster.settings));
-    if (!rulesOf(roster).dividesJob) {
+    // The take-over of a run checks the job against its directory.
+    if (roster.plainFirstSink && (flags.saved ? flags.saved->partitions == 0 : holdsRun(flags.folder))) {
         words.data = flags.folder.path;
         words.security.keys = flags.folder.keys().path;
     }
@@ -257,7 +267,7 @@ Status token(ClusterFlags& flags)
         say("all tokens are revoked");
         return {};
     }
-    MachineRoles roles = rolesOfToken(here.roster);
+    MachineRoles roles = kRolesOfToken;
     if (!flags.roles.empty()) {
         FS_TRY(roles, parseRoles(flags.roles));
     }
@@ -295,6 +305,7 @@ Status settings(ClusterFlags& flags)
         return Error{Errc::kReadOnly,
                      "only an edge can validate settings against the stream: run this on a machine "
                      "with the role edge"};
+    FS_TRY_STATUS(checkIsConverted(here.roster));
     return changeClusterSettings(flags, flags, here, std::chrono::seconds(flags.timeout));
 }
 
@@ -336,7 +347,8 @@ void addChangeOptions(CLI::App& command, ClusterFlags& flags)
 void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
 {
     addOption(command, "--partitions N", flags.roster.partitions,
-              "divide the job into this many partitions, so that all machines read and process")
+              "divide the job into this many partitions, so that all machines read and process "
+              "(default: 1, or that of the backup)")
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
     command.add_flag("--no-job", flags.roster.awaitsJob, "deploy the job later");
     addOption(command, "--from DIR", flags.from,
@@ -347,15 +359,11 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
     command.add_flag("--dry-run", flags.dryRun, kRestoreDryRunHelp);
     addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.roster.replica,
               "the broker for the partition logs, from which another machine can take over: "
-              "jetstream:nats://a:4222,nats://b:4222,nats://c:4222 (default with --partitions: "
-              "that of the source); options: "
+              "jetstream:nats://a:4222,nats://b:4222,nats://c:4222 (default: that of the "
+              "source, or else a private nats-server on this machine); options: "
               "?prefix=NAME&replicas=N&max-bytes=SIZE&topic-config=NAME=VALUE");
     command.add_flag("--ignore-refusals", flags.ignoreRefusals,
                      "only warn if the broker or a sink refuses what the cluster needs");
-    addOption(
-        command, "--ack replicated|local", flags.ack,
-        "acknowledge a record once it is in both copies (replicated) or on the edge's disk (local)")
-        ->check(CLI::IsMember({"replicated", "local"}));
     addOption(command, "--checkpoints dir:PATH|jetstream:URLS|s3:URL", flags.roster.checkpoints,
               "checkpoint storage shared by all machines (the replica's servers)");
     addOption(
@@ -398,11 +406,8 @@ Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& ro
     for (const std::string& key : unused)
         say("'" + key + "' in [run] does not apply to a cluster and is ignored", Tone::kWarning);
     FS_TRY(EngineHostOptions options, optionsOfSettings(flags, roster));
-    if (!roster.replica.empty() && std::ranges::any_of(sinkSettingsOf(options).sinks, isOnDisk))
-        say(roster.partitions != 0
-                ? "the sink is a file: every machine must reach it at the same path"
-                : "the sink is a file: failover works only to an edge that can reach the same file",
-            Tone::kWarning);
+    if (std::ranges::any_of(sinkSettingsOf(options).sinks, isOnDisk))
+        say("the sink is a file: every machine must reach it at the same path", Tone::kWarning);
     return options;
 }
 
@@ -449,14 +454,10 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     Roster& blank = flags.roster;
     blank.settings += kCurrentRulesLine;
     blank.cluster = SystemRandom().next() | 1U;
-    blank.localAck = flags.ack == "local";
     blank.sinkSecret = newSinkSecret();
     if (blank.awaitsJob) FS_TRY_STATUS(checkClusterWithoutJob(flags));
-    FS_TRY_STATUS(openSavedJob(flags));
-    if (flags.saved) blank.runStream = flags.saved->sinkStream;
-    if (flags.saved && blank.partitions == 0)
-        blank.partitions = flags.saved->partitions;
-    if (blank.partitions != 0 && !blank.awaitsJob) FS_TRY_STATUS(choosePartitionBroker(flags));
+    FS_TRY_STATUS(choosePartitions(flags));
+    FS_TRY_STATUS(chooseBroker(flags));
     FS_TRY_STATUS(checkBroker(blank));
     if (blank.checkpoints.empty()) blank.checkpoints = blank.replica;
     FS_TRY_STATUS(checkPlaces(flags));
@@ -472,14 +473,12 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     if (!holdsRun(flags.folder)) FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
     FS_TRY(const JobDescription job, describeJob(engine.edge.schema));
     if (!job.storedPlan.empty()) addStoredPlan(blank.settings, job.storedPlan);
-    if (blank.partitions != 0) {
-        if (!flags.saved) FS_TRY_STATUS(checkUnusedSinkFiles(engine, blank));
-        for (const SinkUri& sink : sinkSettingsOf(engine).sinks)
-            if (const auto warning = relativeSinkWarning(sink)) say(*warning, Tone::kWarning);
-        FS_TRY(const auto notes, scalingNotes(engine.edge, blank.partitions));
-        for (const std::string& note : notes)
-            say(note);
-    }
+    if (!flags.saved && !holdsRun(flags.folder)) FS_TRY_STATUS(checkUnusedSinkFiles(engine, blank));
+    for (const SinkUri& sink : sinkSettingsOf(engine).sinks)
+        if (const auto warning = relativeSinkWarning(sink)) say(*warning, Tone::kWarning);
+    FS_TRY(const auto notes, scalingNotes(engine.edge, blank.partitions));
+    for (const std::string& note : notes)
+        say(note);
     return engine;
 }
 
@@ -492,9 +491,13 @@ Result<FoundedCluster> foundCluster(InitFlags& flags, const EngineHostOptions& e
     FS_TRY_STATUS(checkServers(flags, engine));
     const CurvePair token = newCurvePair();
     const WallMillis now = StrandThread("fs-clock").wallNow();
-    blank.invitations = {{toHex(token.open), rolesOfToken(blank), now + kUsualHours * kHourMs}};
+    blank.invitations = {{toHex(token.open), kRolesOfToken, now + kUsualHours * kHourMs}};
     FS_TRY(const Roster roster, createFirstMachine(flags, engine, first));
-    return FoundedCluster{first, tokenText(roster, token.secret, rolesOfToken(roster))};
+    if (flags.broker)
+        say("this machine runs the cluster's broker at " + flags.broker->address()
+            + ": the other machines must reach that port, and the cluster stops while this "
+              "machine is down");
+    return FoundedCluster{first, tokenText(roster, token.secret, kRolesOfToken)};
 }
 
 Status initCluster(InitFlags& flags, bool isDryRun)

@@ -3,6 +3,7 @@
 #include "engine/server/generation/generation_switch.h"
 #include "engine/server/host/engine_host.h"
 #include "engine/server/machine/machine_folder.h"
+#include "engine/server/services/private_broker.h"
 
 #include <functional>
 #include <string>
@@ -24,12 +25,13 @@ struct InitFlags {
     Machine machine;
     std::string roles;
     Roster roster;  // where things are
-    std::string ack = "replicated";
     std::string sql;
     Bytes settings;                   // if set, replaces --sql and --config
     std::string from;                 // a backup, a run or a machine
     std::shared_ptr<SavedJob> saved;  // set by openSavedJob() if the cluster continues a job
     std::string previousPlan;         // see RunWords
+    std::optional<NewPrivateBroker> broker;  // set by planCluster() if there is no other
+    bool needsConversion = false;     // the cluster recovers an undivided one
     bool ignoreRefusals = false;
     bool acceptsRepeats = false;
     bool resinks = false;
@@ -63,6 +65,9 @@ Result<EngineHostOptions> planCluster(InitFlags& flags);
 // Tries the servers, and creates the first machine. REQUIRES: planCluster() returned `engine`.
 Result<FoundedCluster> foundCluster(InitFlags& flags, const EngineHostOptions& engine);
 
+// Stores InitFlags::broker, and keeps it running. Null if there is none.
+Result<std::unique_ptr<PrivateBroker>> startPrivateBroker(const InitFlags& flags);
+
 // Creates the first machine, and prints a join token; a dry run prints the plan of a restore.
 Status initCluster(InitFlags& flags, bool isDryRun);
 // --address, --roles, --name, --host and --zone.
@@ -73,11 +78,11 @@ bool recoversCluster(const InitFlags& flags);
 // In place of planCluster(): the new cluster takes over the lost one's streams and checkpoints.
 Result<EngineHostOptions> planRecovery(InitFlags& flags);
 
-// The backup of --from, or the run that a partitioned cluster takes over; null if there is neither.
+// The backup of --from, or the run that a cluster with --partitions takes over; else null.
 Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags);
-// Copies InitFlags::saved into the folder of the first machine, for a cluster without --partitions.
-Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions& engine,
-                                const Machine& first, const LogSink& log);
+// Copies the backup of a run into the folder of the first machine, and takes that over.
+Result<Roster> restoreRunAsCluster(const InitFlags& flags, const EngineHostOptions& engine,
+                                   const Machine& first, const LogSink& log);
 // Seeds the broker with InitFlags::saved, and creates the first machine.
 Result<Roster> continueSavedJob(const InitFlags& flags, const EngineHostOptions& engine,
                                 Machine first);

@@ -3,6 +3,7 @@
 #include "app/cli/cluster/cluster_command.h"
 #include "app/cli/commands.h"
 #include "app/cli/run/run_settings.h"
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/membership/generation_change.h"
 #include "engine/common/env/real/files/lock_probe.h"
 #include "engine/server/backup/backup_folder.h"
@@ -25,6 +26,7 @@ Status checkRecoverable(const InitFlags& flags, const Roster& lost)
     };
     if (lost.awaitsJob) return Error{Errc::kInvalid, "the cluster has no job: omit --from"};
     if (lost.replica.empty()) return refuse("the cluster has no broker");
+    if (!lost.brokerMachine.empty()) return refuse("its broker was one of its own machines");
     if (lost.settings.empty()) return refuse("this machine does not have the job's settings");
     // The partition logs of these formats have no generations, from which a job could continue.
     if (lost.dataFormat <= 3) return refuse("the cluster writes an older data format");
@@ -67,7 +69,7 @@ Result<Roster> rosterToRecover(const InitFlags& flags)
     FS_TRY_STATUS(checkRecoverable(flags, lost));
     FS_TRY_STATUS(checkIsDown(survivor, lost));
     FS_TRY(const RunWords words, runWordsOf(lost.settings));
-    for (std::uint32_t i = 0; i < partitionCountOf(lost); ++i)
+    for (std::uint32_t i = 0; i < lost.partitions; ++i)
         FS_TRY_STATUS(restoreCopy(survivor, lost, words, i, Reading::kState));
     lost.machines.clear();
     lost.clients.clear();
@@ -88,6 +90,8 @@ bool recoversCluster(const InitFlags& flags)
 Result<EngineHostOptions> planRecovery(InitFlags& flags)
 {
     FS_TRY(flags.roster, rosterToRecover(flags).during("cannot recover from " + flags.from));
+    flags.needsConversion = isUndivided(flags.roster);
+    if (flags.needsConversion) flags.roster.partitions = 1;
     if (flags.hasSettings())
         say("--config and --sql are ignored: the recovered job keeps its settings, which "
             "`foreshard cluster settings` can change afterwards",

@@ -122,7 +122,7 @@ Result<ClusterChange::Options> changeOptionsOf(const JobDeployment& job)
     flags.configFile = [] { return std::string(); };
     flags.roster.partitions = command.action == JobAction::kRescale
                                   ? command.partitions
-                                  : partitionCountOf(job.here.roster);
+                                  : job.here.roster.partitions;
     FS_TRY(flags.settings, wantedSettings(job));
     if (command.action == JobAction::kRollBack) {
         FS_TRY(const RunWords target, runWordsOf(request.target.settings));
@@ -166,7 +166,7 @@ Status JobDeployment::apply() const
 Status JobDeployment::deleteExpiredGeneration() const
 {
     const StoredVersion& version = request.expired;
-    // The names of an undivided job's streams differ.
+    // A version from before the conversion of its cluster has left no savepoint.
     if (version.shown.partitions == 0) return {};
     NextGeneration old;
     old.roster = rosterOfVersion(here.roster, version);

@@ -41,7 +41,6 @@ Result<ClusterBackup> savepointRequest(const JobDeployment& job)
     request.folder = job.folder;
     request.here = job.here;
     FS_TRY(request.words, runWordsOf(job.here.roster.settings));
-    request.withHistory = rulesOf(job.here.roster).keepsAllInput;
     request.ask = std::bind_front(askLeaderThrough, job.folder);
     request.say = request.sayProgress = job.say;
     return request;

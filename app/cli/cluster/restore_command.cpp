@@ -230,8 +230,8 @@ void addClusterOptions(CLI::App& restore, RestoreFlags& flags)
         ->check(CLI::Range(1U, PartitionShare::kCountMax));
     flags.clusterOptions = {
         addOption(restore, "--replica jetstream:URLS|kafka:BROKERS", roster.replica,
-                  "broker for the partition logs (default: that of the source, or else on this "
-                  "computer a private nats-server)"),
+                  "broker for the partition logs (default: that of the source, or else a "
+                  "private nats-server)"),
         addOption(restore, "--checkpoints dir:PATH|jetstream:URLS|s3:URL", roster.checkpoints,
                   "checkpoint storage shared by all machines"),
         restore.add_flag("--ignore-refusals", flags.job.ignoreRefusals,
@@ -259,7 +259,7 @@ void addClusterOptions(CLI::App& restore, RestoreFlags& flags)
 
 Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags)
 {
-    const bool takesOver = flags.from.empty() && flags.roster.partitions != 0;
+    const bool takesOver = flags.from.empty() && !flags.roster.plainFirstSink;
     const std::string path = takesOver ? runToTakeOver(flags.folder) : flags.from;
     if (path.empty()) return std::shared_ptr<SavedJob>();
     if (takesOver && isRetiringRun(flags.folder)) FS_TRY_STATUS(retireRun(flags.folder));
@@ -270,26 +270,36 @@ Result<std::shared_ptr<SavedJob>> openJobToContinue(const InitFlags& flags)
     return std::make_shared<SavedJob>(std::move(job));
 }
 
+Result<std::unique_ptr<PrivateBroker>> startPrivateBroker(const InitFlags& flags)
+{
+    if (!flags.broker) return std::unique_ptr<PrivateBroker>();
+    FS_TRY_STATUS(flags.broker->store(flags.folder.path));
+    return PrivateBroker::keepRunning(flags.folder.path);
+}
+
 Status previewRestore(const InitFlags& flags, const EngineHostOptions& engine)
 {
     FS_TRY(const SinkRestore sinks, examineRestore(flags, engine, false));
     RestorePlan plan = sinks.plan();
-    if (flags.saved->partitions != flags.roster.partitions)
+    const bool isTakenOver = flags.saved->partitions == 0 && flags.roster.plainFirstSink;
+    if (flags.saved->partitions != flags.roster.partitions && !isTakenOver)
         plan.notes.emplace_back(
             "the state is repartitioned, so a sink that lacks the backup's last outputs needs "
             "`foreshard resink`");
     return printRestorePlan(plan);
 }
 
-Result<Roster> restoreUndivided(const InitFlags& flags, const EngineHostOptions& engine,
+Result<Roster> restoreRunAsCluster(const InitFlags& flags, const EngineHostOptions& engine,
                                 const Machine& first, const LogSink& log)
 {
-    FS_TRY_STATUS(checkEmptyFolder(flags.folder.path, "--data"));
     FS_TRY_STATUS(checkSameSource(flags.saved->folders.front(), engine)
                       .during("cannot restore " + flags.from));
+    FS_TRY_STATUS(checkEmptyFolder(flags.folder.path, "--data"));
     FS_TRY(SinkRestore sinks, examineRestore(flags, engine, true));
     FS_TRY(const std::shared_ptr<SavedJob> job, sinks.jobToRestore());
-    const Status copied = copySavedRun(*job, flags.folder.path, sinks.sources());
+    Status copied = copySavedRun(*job, flags.folder.path, sinks.sources());
+    const auto broker = copied.ok() ? startPrivateBroker(flags) : copied.error();
+    if (!broker.ok()) copied = broker.error();
     Result<Roster> roster =
         copied.ok() ? takeOverRun(flags.folder, engine, flags.roster, first, log) : copied.error();
     if (roster.ok()) {
@@ -320,6 +330,7 @@ Result<Roster> continueSavedJob(const InitFlags& flags, const EngineHostOptions&
         takesOver ? "cannot take over the data directory" : "cannot restore " + flags.from;
     FS_TRY(SinkRestore sinks, examineRestore(flags, engine, !flags.hasWatchedSinks).during(step));
     FS_TRY(const std::shared_ptr<SavedJob> job, sinks.jobToRestore().during(step));
+    FS_TRY(const auto broker, startPrivateBroker(flags));
     const auto rewind = [&sinks] { return sinks.rewindTables(); };
     FS_TRY_STATUS(seedCluster(*job, words, flags.roster, warn, {}, rewind).during(step));
     sayRestorePlan(sinks.plan());

@@ -8,6 +8,7 @@
 #include "engine/server/partition/worker/worker.h"
 #include "app/settings/add_option.h"
 #include "engine/common/env/real/helper_thread.h"
+#include "engine/server/services/private_broker.h"
 
 #include <filesystem>
 #include <memory>
@@ -89,13 +90,11 @@ void addElasticOptions(CLI::App& command, ServeFlags& flags)
 Status serveWorker(MachineOptions options, const ServeFlags& flags)
 {
     if (!flags.jobData.empty()) options.folder = {flags.jobData, options.folder.path};
-    const Result<Membership> here = options.folder.read();
-    const bool namesWorker = here.ok() && here->roster.partitions != 0;
     const std::string prefix =
         (options.job.empty() ? "" : "job " + options.job + ": ") + partitionName(*flags.worker)
         + ": ";
     options.log = keepLogInFile(options.folder.home(), prefix,
-                                logFor(options.verbose, namesWorker ? prefix : ""));
+                                logFor(options.verbose, prefix));
     return runWorker(options, *flags.worker);
 }
 
@@ -134,6 +133,8 @@ Status serve(ServeFlags& flags)
         if (!joined) return {};
     }
     options.log = keepLogInFile(options.folder.path, {}, options.log);
+    const auto warn = [log = options.log](const std::string& text) { log(LogLevel::kWarning, text); };
+    FS_TRY(const auto broker, PrivateBroker::keepRunning(options.folder.path, options.bind, warn));
     return servePartitions(std::move(options));
 }
 

@@ -57,7 +57,7 @@ std::string dryRunLine(const ChangePlan& plan, const std::string& partitions)
 Status changeClusterSettings(const InitFlags& flags, const GenerationFlags& asked,
                              const Membership& here, Nanos patience)
 {
-    const std::uint32_t present = partitionCountOf(here.roster);
+    const std::uint32_t present = here.roster.partitions;
     const std::uint32_t wanted = flags.roster.partitions;
     const ChangeRequest request{
         asked.reprocess ? Reprocessing::kAlsoIfUnchanged : Reprocessing::kForbidden, asked.fromNow,

@@ -2,8 +2,9 @@
 
 #include "app/cli/commands.h"
 #include "app/cli/origin.h"
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/server/deploy/job_manager.h"
-#include "engine/server/partition/undivided/edge_folder.h"
+#include "engine/server/services/private_broker.h"
 #include "engine/server/host/pipeline_options.h"
 #include "app/settings/add_option.h"
 #include "app/settings/config_file.h"
@@ -139,7 +140,8 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, Partit
     std::error_code unknown;
     const MachineFolder folder{std::filesystem::absolute(data, unknown).lexically_normal()};
     const Result<Membership> here = folder.read();
-    if (!here.ok() || here->roster.partitions == 0) {
+    // Until its conversion begins, the edge of an undivided cluster has the directory of a run.
+    if (!here.ok() || (isUndivided(here->roster) && std::filesystem::exists(DataDirectory(data).schema(), unknown))) {
         if (partition)
             return Error{Errc::kInvalid,
                          "--partition: " + data
@@ -148,24 +150,22 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, Partit
             say(data + " belongs to a machine that has left its cluster, and is out of date: use "
                        "the directory of a current edge",
                 Tone::kWarning);
-        PartitionCopy copy{kNoPartition, data};
-        if (here.ok() && here->self.is(MachineRole::kEdge)) {
-            FS_TRY(const RunWords words, runWordsOf(here->roster.settings));
-            const auto warn = [](LogLevel, std::string_view text) { say(text, Tone::kWarning); };
-            const PartitionCopy current = currentJobFolder(folder, *here, words, reading, warn);
-            if (current.path != folder.path) copy = current;
-        }
-        FS_TRY_STATUS(checkDataFolder(copy.path));
-        return std::vector{copy};
+        if (here.ok())
+            say(data + " awaits its conversion, and is current only if this machine was the leader last",
+                Tone::kWarning);
+        FS_TRY_STATUS(checkDataFolder(data));
+        return std::vector{PartitionCopy{kNoPartition, data}};
     }
+    if (isUndivided(here->roster)) return checkIsConverted(here->roster).error();
     if (here->roster.awaitsJob) return noJobYet();
     const std::uint32_t count = here->roster.partitions;
-    if (partition ? *partition >= count : !takesAll)
+    if (partition ? *partition >= count : !takesAll && count > 1)
         return Error{Errc::kInvalid,
                      "each partition has its own stream and offsets: specify --partition with a "
                      "number from 0 to "
                          + std::to_string(count - 1)};
     FS_TRY(const RunWords words, runWordsOf(here->roster.settings));
+    FS_TRY(const std::shared_ptr<void> broker, PrivateBroker::keepRunning(folder.path));
     auto found = copyPartitions(folder, *here, words, partition, reading);
     if (!found.ok() && found.error().code == Errc::kUnavailable && hasStoppedBroker(path))
         return Error{Errc::kUnavailable, "the cluster in " + path + " is stopped, with its broker"}
@@ -173,6 +173,8 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, Partit
     FS_TRY(std::vector<PartitionCopy> copies, std::move(found));
     PosixDisk disk;
     std::erase_if(copies, [&disk](const auto& copy) { return tookNoStream(disk, copy.path); });
+    for (PartitionCopy& copy : copies)
+        copy.broker = broker;
     if (!copies.empty()) return copies;
     const std::string name = partition ? partitionName(*partition) : "the cluster";
     return Error{Errc::kNotFound,

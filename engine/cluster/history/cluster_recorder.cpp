@@ -35,8 +35,7 @@ MilestoneTracker::Election electionOf(const CoordinatorPort& port)
     const WallMillis now = port.env.strand.wallNow();
     const std::vector<LeaderTerm> terms = port.log.view().terms;
     const WallMillis contactMs = terms.size() < 2 ? 0 : terms[terms.size() - 2].untilMs;
-    const std::vector<PartitionAssignment>& rows = port.view.table().rows;
-    return {now, contactMs == 0 ? now : contactMs, rows.empty() ? "" : rows.front().owner};
+    return {now, contactMs == 0 ? now : contactMs};
 }
 
 class ClusterRecorder final : public CoordinatorService {
@@ -56,7 +55,6 @@ public:
         observeSavepoints();
         store(tracker_.book(), storedMilestones_);
         hasObserved_ = true;
-        if (view.rules().engineManagesNodes) return;
         updateCounters(counters_, view);
         if (view.now() >= countsAt_ && store(counters_, storedCounters_))
             countsAt_ = view.now() + kCountersStoredEvery;
@@ -67,14 +65,6 @@ public:
     {
         tracker_.setVersion(status.job.version);
         status.milestones = tracker_.book().milestones;
-        if (port_.view.rules().engineManagesNodes) {
-            const std::uint64_t planned = std::erase_if(status.recoveries, [&](const auto& one) {
-                return !attributed(one, status.milestones);
-            });
-            status.recoveriesDone -= std::min(status.recoveriesDone, planned);
-            status.restoresDone += planned;
-            return;
-        }
         // No worker measures how long the input of a failed partition waits.
         for (const Milestone& one : status.milestones)
             if (one.endedMs == 0 && isFailure(one) && !one.partitions.empty())

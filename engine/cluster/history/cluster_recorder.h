@@ -5,7 +5,7 @@
 
 namespace foreshard {
 
-// Both are empty if no history is kept, or if the engine of an undivided cluster keeps it.
+// Both are empty if no history is kept.
 struct HistoryOutlet {
     std::function<void(HistoryEntry)> record = {};
     std::function<void(ClusterSnapshot)> sample = {};

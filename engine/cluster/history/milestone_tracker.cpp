@@ -137,12 +137,8 @@ void MilestoneTracker::addFailure(const std::string& machine)
     Milestone failure{MilestoneKind::kMachineFailure,
                       wasHeard ? contacts_.at(machine) : election_.lastContactMs, nowMs_, 0,
                       machine};
-    // An undivided job has moved with the leadership.
-    const bool ranJob =
-        view_.rules().followsLeader && !wasHeard && machine == election_.previousOwner;
-    if (ranJob) failure.detectedMs = election_.wonMs;
     for (const PartitionAssignment& row : view_.table().rows)
-        if (ranJob || row.owner == machine || row.guest(machine) != nullptr)
+        if (row.owner == machine || row.guest(machine) != nullptr)
             failure.partitions.push_back(row.partition);
     add(std::move(failure));
 }

@@ -13,7 +13,6 @@ public:
     struct Election {
         WallMillis wonMs = 0;
         WallMillis lastContactMs = 0;  // with the previous leader
-        std::string previousOwner;     // of partition 0
     };
 
     // Borrows the view.

@@ -30,6 +30,8 @@ Status checkIsConverted(const Roster& roster)
 std::string conversionWarning(const Roster& roster, const std::vector<MachineSnapshot>& machines)
 {
     FS_CHECK(awaitsConversion(roster));
+    if (roster.dataFormat == kDataFormat)
+        return "the job is being converted to one partition: see the log of the last leader";
     std::string names;
     for (const Machine& machine : roster.machines)
         if (!readsNewestFormat(machine, machines))
@@ -56,7 +58,8 @@ std::optional<Roster> withUpgradedFormat(const Roster& roster,
 
 Status checkReadsFormat(const Roster& roster, const std::string& machine, std::uint32_t stated)
 {
-    if (stated >= std::max(roster.dataFormat, kPreviousDataFormat)) return {};
+    const std::uint32_t oldest = isUndivided(roster) ? kDataFormat : kPreviousDataFormat;
+    if (stated >= std::max(roster.dataFormat, oldest)) return {};
     const std::string refusal =
         machine + " cannot take part in the cluster: its program reads data formats up to "
         + std::to_string(formatMeant(stated));
@@ -71,6 +74,11 @@ Status checkReadsFormat(const Roster& roster, const std::string& machine, std::u
 Error olderLeaderError(const Roster& roster, const std::string& leader)
 {
     FS_CHECK(awaitsConversion(roster));
+    if (roster.dataFormat >= kPreviousDataFormat)
+        return Error{Errc::kUnsupported,
+                     leader + " leads the cluster with an older program: a cluster without "
+                              "partitions has no rolling upgrade"}
+            .withAdvice(kConvertAdvice);
     return Error{Errc::kUnsupported,
                  leader + " leads the cluster with an older program: a rolling upgrade needs data "
                      + "format " + std::to_string(kPreviousDataFormat) + ", and the cluster writes "

@@ -17,9 +17,11 @@ constexpr std::uint32_t formatMeant(std::uint32_t stated) { return stated == 0 ?
 // A rolling upgrade starts from the previous format only. A cluster of an older one runs no job
 // until all its machines have started with this program, and its leader has switched the format.
 inline constexpr std::uint32_t kPreviousDataFormat = kDataFormat - 1;
+// Earlier releases had clusters without partitions (engine/server/conversion/FORMAT.md).
+inline bool isUndivided(const Roster& roster) { return roster.partitions == 0; }
 inline bool awaitsConversion(const Roster& roster)
 {
-    return roster.dataFormat < kPreviousDataFormat;
+    return roster.dataFormat < kPreviousDataFormat || isUndivided(roster);
 }
 
 // kUpgradePending if the cluster awaits its conversion.

@@ -1,7 +1,6 @@
 #include "engine/cluster/membership/generation_change.h"
 
 #include "engine/cluster/membership/partition_count.h"
-#include "engine/cluster/membership/roster_core.h"
 #include "engine/common/base/mutant.h"
 #include "engine/common/base/partition_share.h"
 
@@ -27,8 +26,6 @@ Status prepareGeneration(Roster& roster, const GenerationAsked& asked)
 {
     const GenerationChange& change = asked.change;
     if (roster.change == change) return {};
-    if (!rulesOf(roster).dividesJob && roster.replica.empty())
-        return Error{Errc::kUnsupported, "only a cluster with a broker has generations"};
     if (!isValidGeneration(roster, change))
         return Error{Errc::kInvalid, "the new generation is invalid: upgrade foreshard"};
     if (asked.from != roster.generation || asked.settings != roster.settings)
@@ -37,15 +34,6 @@ Status prepareGeneration(Roster& roster, const GenerationAsked& asked)
     if (roster.change.step != GenerationStep::kNone) return anotherChangeRuns();
     roster.change = change;
     return {};
-}
-
-// Every machine that may run a partition is a node.
-void grantNodeRole(const Roster& roster, Machine& machine)
-{
-    if (machine.is(MachineRole::kNode)) return;
-    while (machineOfNode(roster, machine.node) != nullptr)
-        ++machine.node.value;
-    machine.roles |= bitOf(MachineRole::kNode);
 }
 
 // Nothing has to be stopped or fenced, so this is one step.
@@ -75,14 +63,12 @@ Status switchGeneration(Roster& roster, const GenerationAsked& asked)
         return Error{Errc::kStale,
                      "the leader has abandoned the change: this command was silent for too long"}
             .withAdvice("repeat the command");
-    roster.change = {GenerationStep::kSwitched, storageOf(roster), partitionCountOf(roster),
+    roster.change = {GenerationStep::kSwitched, storageOf(roster), roster.partitions,
                      outputStreamOf(roster, 0)};
     roster.generation = next.generation;
     roster.partitions = next.partitions;
     roster.runStream = next.sinkStream;
     roster.settings = asked.settings;
-    for (Machine& machine : roster.machines)
-        if (machine.is(MachineRole::kEdge)) grantNodeRole(roster, machine);
     return {};
 }
 

@@ -108,13 +108,6 @@ void MachineDoor::tick()
     heard_.machines(table_.snapshot(term_ != 0 ? options_.self.key : leader_.key, now));
 }
 
-void MachineDoor::sayFarewell()
-{
-    hello_.ends = true;
-    const Machine* leader = machineWithKey(table_.roster(), leader_.key);
-    if (leader != nullptr) say(term_ != 0 ? kHere : dialedName(*leader), hello_);
-}
-
 void MachineDoor::adopt(const Roster& roster)
 {
     if (table_.adopt(roster)) heard_.roster(roster);

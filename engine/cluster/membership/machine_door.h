@@ -59,8 +59,6 @@ public:
     void adopt(const Roster& roster);
     void reportUsage(const MachineUsage& usage) { hello_.usage = usage; }
     void answer(const std::string& to, RosterAnswered answered);
-    // This machine is about to end: nobody has to wait for its silence.
-    void sayFarewell();
     const Roster& roster() const { return table_.roster(); }
     std::vector<MachineSnapshot> machines() const { return table_.snapshot({}, env_.strand.now()); }
     Slowdowns slowdowns() const { return table_.slowdowns(env_.strand.now()); }

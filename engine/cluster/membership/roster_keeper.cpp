@@ -131,6 +131,14 @@ void RosterKeeper::saw(std::vector<MachineSnapshot> machines)
     }
 }
 
+void RosterKeeper::replace(Roster changed)
+{
+    if (!isReady() || proposing_ || changed.version != logged_->version) return;
+    FS_CHECK(awaitsConversion(*logged_));
+    ++changed.version;
+    propose(changed, [] {});
+}
+
 void RosterKeeper::upgradeFormat()
 {
     const std::optional<Roster> next = withUpgradedFormat(*logged_, machines_);

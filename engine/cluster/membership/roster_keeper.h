@@ -2,8 +2,8 @@
 // RosterKeeper keeps the roster in the control log. Where its member leads, it answers who wants it
 // changed, and makes the members of the Raft log those of the roster: a machine is in the roster
 // before it learns and votes, and until it votes no more, so that a majority can always be reached.
-// A lead that falls to a machine without kEdge is handed on. Lives on the strand of the log's
-// member.
+// A lead that falls to a machine that may not lead is handed on. Lives on the strand of the
+// log's member.
 #include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/membership/slowdown.h"
 #include "engine/storage/consensus/raft_member.h"
@@ -53,6 +53,9 @@ public:
     void ask(const std::string& from, const std::string& key, const RosterAsked& asked);
     // Asks on behalf of this machine, repeatedly until there is an answer or `timeout` is over.
     void request(RosterWish wish, Nanos timeout, std::function<void(const Status&)> done);
+    // For a step of a conversion. Does nothing if the log has another version by now, or is about
+    // to get one.
+    void replace(Roster changed);
     // Whether the other voters that are reachable would be a majority after this machine has left.
     Status checkMajority(const Machine& without) const;
     void saw(std::vector<MachineSnapshot> machines);

@@ -21,11 +21,7 @@ Status checkSuccession(const Roster& roster, const std::vector<MachineSnapshot>&
     if (!found)
         return Error{
             Errc::kInvalid,
-            "the next leader must be a reachable machine with the role edge: start or add one"};
-    if (roster.localAck && roster.partitions == 0)
-        return Error{Errc::kInvalid,
-                     "records are acknowledged before they are replicated, so some could be lost: "
-                     "stop the leading machine instead, which replicates them first"};
+            "the next leader must be a reachable machine with the role control: start or add one"};
     if (!member && roster.etcd.empty() && voters <= countOf(roster, MachineRole::kControl) / 2)
         return Error{Errc::kBusy,
                      "without the leader there would be no quorum: start or add control machines"};

@@ -12,7 +12,6 @@ namespace {
 constexpr Nanos kGuestRunsWithin = 500ms;
 // A guest's worker that restarts is back by then.
 constexpr Nanos kSpreadGuestAfter = 300ms;
-constexpr Nanos kControlIsReadyAfter = 150ms;
 constexpr std::size_t kGuestMarksMax = 16;
 constexpr std::size_t kGuestTroubleBytesMax = 600;
 
@@ -30,11 +29,8 @@ void OwnerNodes::assign(const PartitionAssignment& row)
 // The coordinator notices a lost machine sooner than an idle control does.
 void OwnerNodes::adopt(const PartitionAssignment& row)
 {
-    for (const PartitionGuest& guest : std::exchange(guests_, row.guests)) {
-        const PartitionGuest* const now = row.guest(guest.machine);
-        if (now == nullptr || (seat_.rules.engineManagesNodes && guest.lent && !now->lent))
-            reportGone(guest.node);
-    }
+    for (const PartitionGuest& guest : std::exchange(guests_, row.guests))
+        if (row.guest(guest.machine) == nullptr) reportGone(guest.node);
     std::erase_if(guests_, [this](const PartitionGuest& guest) { return !seats_.has(guest.node); });
 }
 
@@ -52,7 +48,7 @@ void OwnerNodes::configure(Term term, ControlOptions& control)
     control.places.assign(control.nodes, {});
     for (const auto& [node, member] : all)
         control.places[node.value] = member.place;
-    if (!seat_.rules.engineManagesNodes) control.homeNode = seat_.self.node;
+    control.homeNode = seat_.self.node;
     control.provider = this;
     control.spreadAfter = kSpreadGuestAfter;
 }
@@ -60,14 +56,8 @@ void OwnerNodes::configure(Term term, ControlOptions& control)
 void OwnerNodes::lead(PartitionEngine engine)
 {
     engine_ = std::move(engine);
-    if (seat_.hasNode()) seat_.beginNode({ownLife(), engine_->job, true});
+    seat_.beginNode({ownLife(), engine_->job, true});
     leads_ = true;
-    if (!seat_.rules.engineManagesNodes) return;
-    // The silence of a machine that was lost with the previous leader need not be awaited again.
-    seat_.env.strand.postAfter(kControlIsReadyAfter, lifetime_.guard([this] {
-        for (const PartitionGuest& guest : guests_)
-            if (!guest.lent && seats_.living(guest.node) == 0) reportGone(guest.node);
-    }));
 }
 
 PoolMembers OwnerNodes::members(Instant now) const
@@ -86,9 +76,7 @@ PoolMembers OwnerNodes::members(Instant now) const
         member.troubled = seats_.isTroubled(guest.node);
         member.reserved = movesAway ? guest.machine != row.target : !guest.lent;
     }
-    if (seat_.hasNode()) all[seat_.self.node] = {seat_.self.place, std::nullopt, true, movesAway};
-    for (auto& [node, member] : all)
-        member.needed = fillsEmptyNodes_;
+    all[seat_.self.node] = {seat_.self.place, std::nullopt, true, movesAway};
     return all;
 }
 
@@ -120,7 +108,7 @@ void OwnerNodes::drill(DrillKind kind, std::uint32_t /*member*/, const StandStil
 
 void OwnerNodes::toNode(Carried carried)
 {
-    if (seat_.hasNode() && carried.to == nodeAddress(seat_.self.node))
+    if (carried.to == nodeAddress(seat_.self.node))
         return seat_.env.network.send(carried.from, mailboxOf(ownLife()), carried.message);
     seat_.env.strand.post(lifetime_.guard([this, carried = std::move(carried)]() mutable {
         const auto guest = std::ranges::find_if(

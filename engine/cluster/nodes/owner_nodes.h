@@ -15,15 +15,13 @@ class OwnerNodes final : public NodeSupervisor, public NodeProvider {
 public:
     explicit OwnerNodes(const WorkerSeat& seat);
 
-    // Any thread may call these six.
+    // Any thread may call these five.
     void assign(const PartitionAssignment& row);
     // Before the engine starts. `term`: higher than that of every earlier engine of the partition.
     void configure(Term term, ControlOptions& control);
     bool owns() const { return term_ != 0; }
     void toNode(Carried carried);
     void fromOwnNode(Carried carried) const;
-    // While the coordinator autoscales an undivided cluster, every node is needed.
-    void fillEmptyNodes(bool fills) { fillsEmptyNodes_ = fills; }
 
     void lead(PartitionEngine engine);
     void take(const ServicePeer& from, MachineBody body);
@@ -54,7 +52,6 @@ private:
     const WorkerSeat& seat_;
     std::atomic<Term> term_{0};
     std::atomic<bool> leads_{false};
-    std::atomic<bool> fillsEmptyNodes_{false};
     NodeSeats seats_;
     WardenCore warden_;
     std::optional<PartitionEngine> engine_;

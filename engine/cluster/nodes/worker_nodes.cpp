@@ -44,34 +44,20 @@ void WorkerNodes::reportReady()
 void WorkerNodes::lead(PartitionEngine engine)
 {
     const std::lock_guard lock(mutex_);
-    if (!seat_.rules.engineManagesNodes) requests_.emplace(seat_, engine).assign(row_);
+    requests_.emplace(seat_, engine).assign(row_);
     post([this, engine = std::move(engine)]() mutable { owner_.lead(std::move(engine)); });
 }
 
 void WorkerNodes::submit(const std::string& client, const SharedBytes& command)
 {
-    if (requests_) return requests_->submit(client, command);
-    seat_.env.network.send(client, kOutsideDoor, command);
+    FS_CHECK(requests_.has_value());
+    requests_->submit(client, command);
 }
 
 void WorkerNodes::observe(const ClusterSnapshot& status)
 {
-    if (requests_) return requests_->observe(status);
-    const std::lock_guard lock(mutex_);
-    // The status may be older than the row, but is newer than the row of the previous call.
-    GuestReport report{row_.epoch, std::exchange(observedVersion_, row_.version)};
-    if (std::ranges::none_of(row_.guests, &PartitionGuest::leaving)) return;
-    for (const NodeSnapshot& node : status.nodes)
-        report.inService.push_back(node.id);
-    seat_.services.send({}, kGuestService, encodePartitionMessage({std::move(report)}));
-}
-
-bool WorkerNodes::hasHeardGuests(bool all)
-{
-    const std::lock_guard lock(mutex_);
-    return std::ranges::all_of(row_.guests, [&](const PartitionGuest& guest) {
-        return heard_.contains(guest.machine) || (!all && (!guest.lent || guest.leaving));
-    });
+    FS_CHECK(requests_.has_value());
+    requests_->observe(status);
 }
 
 void WorkerNodes::send(const std::string& from, const std::string& to, SharedBytes message)
@@ -85,10 +71,6 @@ void WorkerNodes::fromNodeService(const ServicePeer& from, const SharedBytes& by
     Result<MachineMessage> message = decodeMachineMessage(bytes);
     if (!message.ok() || from.partition != seat_.partition) return;
     if (owner_.owns()) return owner_.take(from, std::move(message->body));
-    if (std::holds_alternative<Hello>(message->body)) {
-        const std::lock_guard lock(mutex_);
-        heard_.insert(from.machine);
-    }
     guest_.take(from, std::move(message->body));
 }
 

@@ -20,9 +20,6 @@ public:
     // After WorkerSeat::onShardsArrived, when the buffer boxes have caught up.
     void reportReady();
 
-    // Whether every guest has greeted this worker, or only every one that is reachable.
-    bool hasHeardGuests(bool all);
-
     // To become the owner: own() before the engine starts, and lead() afterwards.
     void own(Term term, ControlOptions& control) { owner_.configure(term, control); }
     NodeSupervisor& supervisor() { return owner_; }
@@ -30,7 +27,6 @@ public:
     // These two require lead(); see GuestRequests.
     void submit(const std::string& client, const SharedBytes& command);
     void observe(const ClusterSnapshot& status);
-    void fillEmptyNodes(bool fills) { owner_.fillEmptyNodes(fills); }
 
     Status open(const std::string& name, Strand& strand, Handler handler) override
     {
@@ -47,11 +43,9 @@ private:
     WorkerSeat seat_;
     GuestLink guest_{seat_};
     OwnerNodes owner_{seat_};
-    std::mutex mutex_;  // guards the next three and the creation of requests_
+    std::mutex mutex_;  // guards row_ and the creation of requests_
     PartitionAssignment row_;
-    LogIndex observedVersion_ = 0;
-    std::set<std::string> heard_;            // machines, before own()
-    std::optional<GuestRequests> requests_;  // an undivided cluster has none
+    std::optional<GuestRequests> requests_;
     std::vector<std::shared_ptr<void>> listeners_;
     Lifetime lifetime_;
 };

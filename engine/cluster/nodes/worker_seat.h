@@ -1,6 +1,6 @@
 #pragma once
 // What the parts of WorkerNodes know of their worker and of its engine.
-#include "engine/cluster/membership/cluster_rules.h"
+#include "engine/common/model/cluster.h"
 #include "engine/cluster/nodes/hosted_node.h"
 #include "engine/cluster/partition/coordinator/service_network.h"
 #include "engine/control/control_driver.h"
@@ -20,14 +20,8 @@ struct WorkerSeat {
     std::function<void(Nanos)> freezeNode = {};
     // The worker is the target of a move, and has all shards. Called repeatedly, on the strand.
     Strand::Task onShardsArrived = {};
-    // Of an undivided cluster: the guests are all of its nodes, and `self` may have none.
-    ClusterRules rules = {};
 
-    bool hasNode() const
-    {
-        return rules.ownerRole == MachineRole::kNode || self.is(MachineRole::kNode);
-    }
-    bool isHome(NodeId node) const { return hasNode() && node == self.node; }
+    bool isHome(NodeId node) const { return node == self.node; }
 };
 
 // The engine of a worker that owns its partition.

@@ -56,7 +56,6 @@ WorkerCore::Reaction WorkerCore::retry(const Outcome& outcome)
     next_.delay = kRetryStepAfter;
     if (next_.step == WorkerStep::kRestore) {
         if (error.reason == ErrorReason::kBrokerLoss && outcome.awaitsRepair) {
-            hasAwaitedRepair_ = true;
             next_.delay = kRetryAfterLoss;
         } else if (error.code != Errc::kUnavailable) {
             return {error};

@@ -13,7 +13,7 @@ namespace foreshard {
 // An owner takes all steps after the first, in this order.
 enum class WorkerStep : std::uint8_t {
     kFollow,            // the target of a move copies the partition log
-    kBind,              // reads the job's settings
+    kBind,              // prepares the partition's directory
     kRestore,           // claims the partition log, and fills the directory from it
     kAttach,            // connects the node and the local copies to the restored state
     kFencePredecessor,  // see predecessor_steps.h
@@ -55,12 +55,8 @@ public:
     std::optional<Next> begin();
     Reaction finish(const Outcome& outcome);
 
-    // Whether to exit instead of stopping the engine, which would wait for its held batches. With
-    // local acknowledgements, those batches must reach the log.
-    bool exitsOnStop(bool holdsBatches, bool acknowledgesLocally) const
-    {
-        return !leads_ || (holdsBatches && !acknowledgesLocally);
-    }
+    // Whether to exit instead of stopping the engine, which would wait for its held batches.
+    bool exitsOnStop(bool holdsBatches) const { return !leads_ || holdsBatches; }
 
     const PartitionAssignment& row() const { return row_; }
     // 0: the worker does not own the partition.
@@ -69,7 +65,6 @@ public:
     bool leads() const { return leads_; }
     // Why the restore is being retried; empty if it is not.
     const std::string& problem() const { return problem_; }
-    bool hasAwaitedRepair() const { return hasAwaitedRepair_; }
 
 private:
     Reaction retry(const Outcome& outcome);
@@ -83,7 +78,6 @@ private:
     std::optional<WorkerStep> running_;
     std::optional<Instant> failingSince_;
     std::string problem_;
-    bool hasAwaitedRepair_ = false;
     bool leads_ = false;
 };
 

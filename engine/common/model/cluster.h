@@ -88,12 +88,12 @@ struct Roster {
     // it.
     Bytes settings;
     std::string checkpoints;  // the repository
-    std::string replica;      // of the buffer boxes; empty: they have one copy
-    bool localAck = false;    // the source is acknowledged before the replica has a record
+    std::string replica;      // the broker of the partition logs
+    bool localAck = false;    // of an undivided cluster: its edge may have input that its log lacks
     Bytes sinkSecret;         // by which a sink in another process knows every edge
     // The format in which the cluster writes frames. It never falls; 0 stands for format 2.
     std::uint32_t dataFormat = kDataFormat;
-    std::uint32_t partitions = 0;  // of the generation; 0: a single-reader cluster
+    std::uint32_t partitions = 0;  // of the generation; 0: see isUndivided()
     // Of the `run` whose data directory the cluster has taken over.
     Bytes runSchema = {};         // its stream.schema; empty: the cluster started from scratch
     std::uint64_t runStream = 0;  // by which its sinks know it; also of a restored backup

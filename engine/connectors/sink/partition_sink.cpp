@@ -60,8 +60,11 @@ std::string partitionFile(std::string path, std::uint32_t partition)
 
 }  // namespace
 
-SinkUri sinkOfPartition(SinkUri uri, std::uint64_t cluster, std::uint32_t partition)
+SinkUri sinkOfPartition(SinkUri uri, std::uint64_t cluster, std::uint32_t partition,
+                        bool plainFirstSink)
 {
+    uri.firstStream = partitionStream(cluster, 0);
+    if (plainFirstSink && partition == 0) return uri;
     if (uri.kind == SinkUri::Kind::kFile) {
         uri.target = partitionFile(uri.target, partition);
         uri.uri = uri.uri.substr(0, uri.uri.find(':') + 1) + uri.target;
@@ -71,7 +74,6 @@ SinkUri sinkOfPartition(SinkUri uri, std::uint64_t cluster, std::uint32_t partit
     } else {
         uri.partition = partition;
     }
-    uri.firstStream = partitionStream(cluster, 0);
     return uri;
 }
 

@@ -352,7 +352,7 @@ void NodePool::State::plan(Instant now, Effects& effects)
         if (node.draining && isUp(id) && !isEmpty(id)) nodes.draining.insert(id);
         if (!mayReceive(id)) continue;
         nodes.open.insert(id);
-        const bool isNeeded = wanted_ > 0 || members_.at(id).needed;
+        const bool isNeeded = wanted_ > 0;
         if (unfilled_.contains(id) || (isNeeded && isEmpty(id))) nodes.fresh.insert(id);
     }
     if (nodes.fresh.empty() && nodes.draining.empty()) return;

@@ -20,7 +20,6 @@ struct PoolMember {
     bool leaving = false;   // asks to be drained
     bool troubled = false;  // cannot use the checkpoint repository
     bool reserved = false;  // the pool moves no shard there; commands may
-    bool needed = false;    // the pool fills it whenever it is empty
 };
 using PoolMembers = std::map<NodeId, PoolMember>;
 

@@ -71,9 +71,6 @@ Status EdgeDriver::start()
         replica_ ? replica_->sourceEnv() : env_, options_, *boxes_, backlog_,
         Ingest::Heard{[this](std::uint64_t byte, const auto& shards) { onDurable(byte, shards); },
                       failed,
-                      [this](std::uint64_t byte) {
-                          if (intake_) intake_->durable(byte);
-                      },
                       [this] { sayDrained(); },
                       [this](std::shared_ptr<const BlockRecipe> recipe) {
                           if (replica_) replica_->attach(std::move(recipe));
@@ -110,7 +107,7 @@ void EdgeDriver::onDurable(std::uint64_t byte, const std::vector<ShardId>& shard
 {
     if (!shards.empty()) timer_.noteWork();
     delivery_->deliver(shards);
-    if (intake_ && !options_.acknowledgesEarly()) intake_->durable(byte);
+    if (intake_) intake_->durable(byte);
 }
 
 Status EdgeDriver::checkLog() const

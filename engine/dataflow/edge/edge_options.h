@@ -28,12 +28,6 @@ class LookupTable;
 struct LookupStep;
 }  // namespace sql
 
-// When the source hears that a record is safe, where the boxes have a second copy.
-enum class AckMode {
-    kLocal,      // once the disk here has it
-    kReplicated  // once both have it
-};
-
 struct EdgeOptions {
     std::string dataDirectory;
     StreamSchema schema;
@@ -62,7 +56,6 @@ struct EdgeOptions {
     std::shared_ptr<SourceDoors> doors = {};  // may be empty
     // The second copy (box_replica.h), which has all that the boxes have; may be empty.
     std::shared_ptr<BoxReplica> replica = {};
-    AckMode ack = AckMode::kReplicated;
     // Opens the lookup tables of a pipeline (sql::OpenLookup); may be empty.
     std::function<Result<std::shared_ptr<sql::LookupTable>>(const sql::LookupStep&)> openLookup =
         {};
@@ -83,8 +76,6 @@ struct EdgeOptions {
     Nanos latencyBudget{0};
     // Called on the edge's strand before the first record is read. An error ends the start.
     std::function<Status(const BoxEnds&)> opened = {};
-
-    bool acknowledgesEarly() const { return replica && ack == AckMode::kLocal; }
 };
 
 }  // namespace foreshard

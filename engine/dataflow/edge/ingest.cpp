@@ -458,17 +458,7 @@ Status Ingest::append(BatchCore::Cut cut, const SourceTiming& due, Offset first)
     auto durable = [this, appended = std::move(appended)](const Status& status) {
         onDurable(status, appended);
     };
-    std::function<void()> early;
-    if (options_.acknowledgesEarly()) {
-        early = lifetime_.guard([this, after = position_] {
-            if (halted_) return;  // it will never reach the second copy
-            acknowledge(pipeline_, after);
-            heard_.onDisk(after.byte);
-            if (!readScheduled_) readSoon(Nanos{0});
-        });
-    }
-    FS_TRY_STATUS(boxes_.append(std::move(cut.frames), lifetime_.guard(std::move(durable)),
-                                std::move(early)));
+    FS_TRY_STATUS(boxes_.append(std::move(cut.frames), lifetime_.guard(std::move(durable))));
     crashPoint("batch.appended");
     for (std::size_t i = 0; i < frames.size(); ++i) {
         const auto [shard, n] = frames[i];
@@ -483,7 +473,7 @@ void Ingest::onDurable(const Status& status, const Appended& batch)
     if (!status.ok()) return heard_.fail(status.error().during("make a batch durable"));
     crashPoint("batch.durable");
     notes_.durable(batch.records, batch.after);
-    if (!options_.acknowledgesEarly()) acknowledge(pipeline_, batch.after);
+    acknowledge(pipeline_, batch.after);
     heard_.durable(batch.after.byte, batch.shards);
     if (stages_) stages_->onDurable();
     crashPoint("batch.delivered");
@@ -493,7 +483,7 @@ void Ingest::onDurable(const Status& status, const Appended& batch)
 std::uint64_t Ingest::batchesInFlight() const
 {
     const BoxStore::Span span = boxes_.span();
-    return options_.acknowledgesEarly() ? boxes_.batchesInFlight() : span.last - span.counted;
+    return span.last - span.counted;
 }
 
 void Ingest::tick(Instant now)

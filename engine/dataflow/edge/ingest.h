@@ -36,8 +36,6 @@ public:
         // One more batch is durable, up to this byte of the source, with frames of these shards.
         std::function<void(std::uint64_t, const std::vector<ShardId>&)> durable;
         std::function<void(const Error&)> fail;  // the edge cannot go on
-        // With EdgeOptions::acknowledgesEarly(), before `durable`: the disk has it up to this byte.
-        std::function<void(std::uint64_t)> onDisk = {};
         std::function<void()> finished = {};  // finished() may have become true
         // The next batch begins with the frames of this recipe.
         std::function<void(std::shared_ptr<const BlockRecipe>)> recipe = {};

@@ -81,27 +81,14 @@ void ReplicaLink::passRetentionOn()
 void ReplicaLink::describe(SourceSnapshot& source) const
 {
     BoxReplica::Sight sight = options_.replica->sight();
-    const bool local = options_.ack == AckMode::kLocal;
-    const std::string here = options_.boxes.syncEvery.count() > 0
-                                 ? "written locally, possibly not synced,"
-                                 : "on the leader's disk";
     source.acknowledgement =
-        "An acknowledged record is " + here
-        + (local ? " and possibly nowhere else: it is lost with that machine until " + sight.keeper
-                       + " also has it, and it appears in no result before then. "
-                 : " and in " + sight.keeper + ": it survives the loss of either. ")
-        + sight.caveat;
-    if (options_.partition.isPartitioned())
-        source.acknowledgement =
-            "An acknowledged record is in " + sight.keeper
-            + ": it survives the loss of any machine, but not of the broker's data.";
+        "An acknowledged record is in " + sight.keeper
+        + ": it survives the loss of any machine, but not of the broker's data.";
     source.replicaNews = std::move(sight.news);
     if (sight.trouble.empty() || !source.problem.empty()) return;
     source.problemCode = ProblemCode::kReplicaUnavailable;
     source.problem =
-        "the buffer box replica cannot be written, so "
-        + std::string(local ? "records are accepted up to the backlog limit, but not applied: "
-                            : "no record is acknowledged or applied: ")
+        "the buffer box replica cannot be written, so no record is acknowledged or applied: "
         + sight.trouble;
 }
 

@@ -25,7 +25,7 @@ namespace foreshard {
 namespace {
 
 constexpr char kManifestMagic[] = "foreshard-backup";
-constexpr std::uint32_t kBackupVersion = 2;
+constexpr std::uint32_t kBackupVersion = 3;
 constexpr std::uint64_t kEmbeddedId = 1;
 constexpr char kEmbeddedFolder[] = "repository";
 
@@ -95,13 +95,13 @@ Result<SavedJob> openStoppedRun(const std::string& path)
 }
 
 Status writeManifest(Disk& disk, const DataDirectory& folder, std::uint32_t partitions,
-                     std::uint64_t sinkStream)
+                     std::uint64_t sinkStream, bool plainFirstSink)
 {
     FS_TRY(const std::string files, listBackupFiles(folder));
     return disk.writeWhole(folder.at(kBackupManifest),
                            std::string(kManifestMagic) + ' ' + std::to_string(kBackupVersion) + ' '
                                + std::to_string(partitions) + ' ' + std::to_string(sinkStream)
-                               + '\n' + files);
+                               + (plainFirstSink ? " 1\n" : " 0\n") + files);
 }
 
 // Exactly what writeBackup() leaves when its process is killed.
@@ -131,6 +131,7 @@ Result<SavedJob> SavedJob::open(const std::string& path)
     std::string magic;
     std::uint32_t version = 0;
     in >> magic >> version >> job.partitions >> job.sinkStream;
+    if (version > 2) in >> job.plainFirstSink;
     if (magic == kManifestMagic && version > kBackupVersion)
         return Error{Errc::kUnsupported, file + " is from a newer version: upgrade foreshard"};
     if (!in || magic != kManifestMagic || job.partitions > PartitionShare::kCountMax)
@@ -149,7 +150,7 @@ SinkUri SavedJob::sinkOf(const SinkUri& sink, std::uint32_t partition) const
 {
     return partitions == 0 && partition == 0
                ? sink
-               : sinkOfPartition(sink, sinkClusterOf(sinkStream), partition);
+               : sinkOfPartition(sink, sinkClusterOf(sinkStream), partition, plainFirstSink);
 }
 
 Status checkEmptyFolder(const std::string& path, const std::string& flag)
@@ -162,7 +163,7 @@ Status checkEmptyFolder(const std::string& path, const std::string& flag)
 }
 
 Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint64_t sinkStream,
-                   const std::function<Status()>& fill)
+                   const std::function<Status()>& fill, bool plainFirstSink)
 {
     const DataDirectory folder = path;
     PosixDisk disk;
@@ -176,7 +177,7 @@ Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint6
     Status status = fill();
     for (std::uint32_t i = 0; status.ok() && (i == 0 || i < partitions); ++i)
         status = checkRestorable(backupPartition(path, i));
-    if (status.ok()) status = writeManifest(disk, folder, partitions, sinkStream);
+    if (status.ok()) status = writeManifest(disk, folder, partitions, sinkStream, plainFirstSink);
     if (!status.ok()) static_cast<void>(removeTree(folder.at("partitions")));
     FS_TRY_STATUS(disk.remove(folder.lock()));
     return status;

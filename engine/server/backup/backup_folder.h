@@ -12,6 +12,7 @@ namespace foreshard {
 struct SavedJob {
     std::uint32_t partitions = 0;  // 0: a run
     std::uint64_t sinkStream = 0;  // of partition 0; 0: no sink knows the job
+    bool plainFirstSink = false;   // see Roster
     std::vector<DataDirectory> folders;
     std::vector<std::unique_ptr<PosixDisk>> disks;  // with the repository of each folder
     std::shared_ptr<void> lock;                     // of a run
@@ -27,7 +28,7 @@ struct SavedJob {
 // Lets `fill` write the partitions, checks them, and completes the backup. A failure removes it.
 // kInvalid: `path` is not empty, except for the remains of an interrupted backup.
 Status writeBackup(const std::string& path, std::uint32_t partitions, std::uint64_t sinkStream,
-                   const std::function<Status()>& fill);
+                   const std::function<Status()>& fill, bool plainFirstSink = false);
 // Deletes the folders in `parent` whose writeBackup() was killed.
 Status removeInterruptedBackups(const std::string& parent);
 DataDirectory backupPartition(const std::string& path, std::uint32_t partition);

@@ -4,10 +4,8 @@
 #include "engine/common/env/real/files/private_file.h"
 #include "engine/common/model/plain_text.h"
 #include "engine/job/directory/repository_binding.h"
-#include "engine/job/directory/sink_binding.h"
 #include "engine/job/edit/control_snapshot.h"
 #include "engine/server/backup/catalog_backup.h"
-#include "engine/server/backup/run_backup.h"
 #include "engine/server/machine/blocking_calls.h"
 #include "engine/server/machine/cluster_client.h"
 #include "engine/server/partition/partition_options.h"
@@ -22,25 +20,6 @@ namespace {
 
 constexpr Nanos kRenewSavepointEvery = 5s;
 constexpr Nanos kAskForSavepointAgain = 300ms;
-
-// The copy of an undivided job is the directory of a run.
-Status bindSinksOfRun(const ClusterBackup& request, Disk& disk, const std::string& path)
-{
-    RunWords words = request.words;
-    words.data = path;
-    FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, request.here.roster));
-    FS_TRY_STATUS(bindSink(disk, sinkSettingsOf(job), outputStreamOf(request.here.roster, 0)));
-    return {};
-}
-
-// The only edge has the job as a run would.
-Status backUpWithoutBroker(const ClusterBackup& request)
-{
-    if (!request.here.self.is(MachineRole::kEdge) || request.stops)
-        return Error{Errc::kInvalid, "the cluster has no broker"}.withAdvice(
-            "run the command on the edge, without --stop; a stopped edge gives a final backup");
-    return backUpJobFolder(request.folder.path, request.to);
-}
 
 Status copyCut(ClusterBackup request, const SavepointCut& cut)
 {
@@ -97,7 +76,7 @@ Result<SavepointCut> takeSavepoint(const ClusterBackup& request, const std::stri
         });
         if (reply.ok()) {
             const std::optional<SavepointCut> cut = decodeSavepointCut(reply->history);
-            if (!cut || cut->size() != partitionCountOf(request.here.roster))
+            if (!cut || cut->size() != request.here.roster.partitions)
                 return Error{Errc::kUnsupported, "the leader's reply is invalid: upgrade it"};
             request.say(reply->message);
             return *cut;
@@ -115,7 +94,8 @@ Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
     SavedJob job;
     job.partitions = roster.partitions;
     job.sinkStream = outputStreamOf(roster, 0);
-    for (std::uint32_t i = 0; i < partitionCountOf(roster); ++i) {
+    job.plainFirstSink = roster.plainFirstSink;
+    for (std::uint32_t i = 0; i < roster.partitions; ++i) {
         job.folders.push_back(backupPartition(request.to, i));
         PosixDisk& disk = *job.disks.emplace_back(std::make_unique<PosixDisk>());
         disk.keepPrivate(request.to);
@@ -126,8 +106,6 @@ Result<SavedJob> copyLogs(const ClusterBackup& request, const SavepointCut& cut)
         const PartitionCopy copy{static_cast<std::uint32_t>(i), job.folders[i].path()};
         FS_TRY_STATUS(
             restorePartition(request.folder, roster, request.words, copy, reading, cut[i]));
-        if (rulesOf(roster).usesMachineFolder)
-            FS_TRY_STATUS(bindSinksOfRun(request, *job.disks[i], copy.path));
         SystemRandom random;
         if (!request.withOlderCheckpoints)
             FS_TRY_STATUS(unlistOlderCheckpoints(*job.disks[i], random, copy.path));
@@ -166,10 +144,6 @@ Status backUpState(const ClusterBackup& request)
 {
     const Roster& roster = request.here.roster;
     FS_TRY_STATUS(checkIsConverted(roster));
-    if (!request.here.self.is(MachineRole::kControl) && !rulesOf(roster).nodesHaveSettings)
-        return Error{Errc::kReadOnly, "this machine does not have the job's settings"}.withAdvice(
-            "run the command on an edge");
-    if (roster.replica.empty()) return backUpWithoutBroker(request);
     // The copy needs the job's variables and files. Without them, the sources must not stop.
     FS_TRY_STATUS(partitionedJobOptions(request.words, roster));
     if (request.stops)
@@ -179,10 +153,12 @@ Status backUpState(const ClusterBackup& request)
     return repeatAfterCheckpoints(request, [&] {
         bool asked = false;
         const std::string name = prefix + std::to_string(SystemRandom().next() >> 32U);
-        Status written = writeBackup(request.to, roster.partitions, outputStreamOf(roster, 0), [&] {
+        const auto fill = [&] {
             asked = true;
             return saveAndCopy(request, name);
-        });
+        };
+        Status written = writeBackup(request.to, roster.partitions, outputStreamOf(roster, 0), fill,
+                                     roster.plainFirstSink);
         // Otherwise the savepoint expires.
         if (asked)
             static_cast<void>(request.ask(jobSavepointCommand(SavepointAction::kRelease, name)));
@@ -227,7 +203,7 @@ Status backUpCluster(const ClusterBackup& request)
             Error{Errc::kReadOnly, "this machine does not store the catalog"}.withAdvice(
                 "run the command on a control machine to save it");
         if (isCatalogOnly) return missing;
-        if (roster.partitions > 0) request.say(missing.message);
+        request.say(missing.message);
         return backUpDeployedJob(request);
     }
     FS_TRY_STATUS(isCatalogOnly ? checkEmptyFolder(request.to, "--to")

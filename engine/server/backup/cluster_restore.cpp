@@ -160,9 +160,9 @@ Status seedCluster(const SavedJob& job, RunWords words, const Roster& roster, co
                    std::optional<Nanos> sinkPatience, const std::function<Status()>& prepareSinks)
 {
     FS_TRY(words.storedPlan, sql::withoutShuffles(words.storedPlan));
-    Roster undivided = roster;
-    undivided.partitions = 1;
-    FS_TRY(const EngineHostOptions engine, partitionedJobOptions(words, undivided));
+    Roster single = roster;
+    single.partitions = 1;
+    FS_TRY(const EngineHostOptions engine, partitionedJobOptions(words, single));
     SinkSettings sinks = sinkSettingsOf(engine);
     FS_TRY(sinks.schema, checkSameJob(job, engine.edge.schema));
     std::vector<SavedPartition> old;

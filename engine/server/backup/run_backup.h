@@ -13,8 +13,6 @@ struct SavedJob;
 Status backUpRun(const std::string& data, const std::string& to);
 // kInvalid: the backup is that of a cluster.
 Result<std::shared_ptr<SavedJob>> openRunBackup(const std::string& from);
-// As backUpRun(), also for the edge of a cluster without a broker.
-Status backUpJobFolder(const std::string& data, const std::string& to);
 // Makes the empty folder `data` the directory of a run. REQUIRES: the job has no partitions.
 // `sources`: as for requestCopiesForRestore().
 Status copySavedRun(const SavedJob& job, const std::string& data,

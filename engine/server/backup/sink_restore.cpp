@@ -167,7 +167,8 @@ Result<std::shared_ptr<SavedJob>> SinkRestore::jobToRestore()
             FS_TRY_STATUS(writeRenumbered(i, backupPartition(folder.path, i)));
         return {};
     };
-    FS_TRY_STATUS(writeBackup(folder.path, job_->partitions, job_->sinkStream, writePartitions));
+    FS_TRY_STATUS(writeBackup(folder.path, job_->partitions, job_->sinkStream, writePartitions,
+                              job_->plainFirstSink));
     FS_TRY(SavedJob copy, SavedJob::open(folder.path));
     copy.renumberedStages = plan_.renumberedStages;
     return std::make_shared<SavedJob>(std::move(copy));

@@ -50,13 +50,15 @@ public:
     {
         FS_TRY_STATUS(openReplica());
         openBoxes();
-        FS_TRY(const ControlState state, pl::controlStateOf(import_.control));
-        FS_TRY_STATUS(checkReachesCheckpoints(state));
         FS_TRY_STATUS(chooseFiles());
-        const std::uint64_t first = firstBatch();
-        FS_TRY_STATUS(seed_.resume(
-            {import_.control, files_, first - 1, framesBefore(first, state), import_.wallMs},
-            owner));
+        if (import_.stoppedWorker) {
+            FS_TRY(const bool isLast, seed_.extend(*import_.stoppedWorker, owner));
+            if (!isLast || localLast_ <= seed_.lastBatch()) return {};
+            // After a kill, the next attempt then appends the rest.
+            FS_TRY_STATUS(pl::noteClaim(disk_, import_.data, seed_.claim(), 0));
+        } else {
+            FS_TRY_STATUS(beginLog(owner));
+        }
         if (localLast_ > seed_.lastBatch())
             FS_TRY_STATUS(boxes_->catalog().forEachBatch(
                 BoxCatalog::withBatches(seed_.lastBatch() + 1, localLast_),
@@ -70,6 +72,16 @@ public:
     }
 
 private:
+    Status beginLog(std::uint64_t owner)
+    {
+        FS_TRY(const ControlState state, pl::controlStateOf(import_.control));
+        FS_TRY_STATUS(checkReachesCheckpoints(state));
+        const std::uint64_t first = firstBatch();
+        return seed_.resume(
+            {import_.control, files_, first - 1, framesBefore(first, state), import_.wallMs},
+            owner);
+    }
+
     Status openReplica()
     {
         if (!import_.uri.starts_with("jetstream:")) return {};

@@ -1,7 +1,7 @@
 #pragma once
 // Starts the log of an undivided cluster with the input that the cluster has so far: from the
 // buffer boxes of an edge, and from the replica for whatever those lack
-// (docs/internals/undivided.md). The replica is only read. Blocks.
+// (FORMAT.md). The replica is only read. Blocks.
 #include "engine/cluster/partition/log/log_seed.h"
 #include "engine/common/base/log.h"
 #include "engine/common/model/data_directory.h"
@@ -17,6 +17,8 @@ struct ReplicaImport {
     WallMillis wallMs = 0;
     std::function<bool()> proceeds;  // false cancels the import
     LogSink log;
+    // Set for a log that exists: the claim of the worker whose newer batches are to be appended.
+    std::optional<partition_log::Cursor> stoppedWorker = {};
 };
 
 // May be repeated, also on another edge. kUnavailable: the broker is unreachable, or the import was

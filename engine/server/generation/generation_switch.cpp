@@ -66,12 +66,8 @@ public:
         cluster_.say("the cluster has switched to generation "
                      + generationName(next_.roster.generation));
         FS_TRY_STATUS(awaitPartitions());
-        if (rulesOf(old_).dividesJob)
-            cluster_.say("the streams and checkpoints of generation "
-                         + generationName(storageOf(old_))
-                         + " stay for a rollback, until three newer ones have been replaced");
-        else
-            sayUnused(storageOf(old_));
+        cluster_.say("the streams and checkpoints of generation " + generationName(storageOf(old_))
+                     + " stay for a rollback, until three newer ones have been replaced");
         return {};
     }
 
@@ -93,7 +89,7 @@ private:
         GenerationAsked asked{old_.generation, old_.change};
         if (std::exchange(asked.change.step, GenerationStep::kNone) == GenerationStep::kNone)
             return {};
-        for (std::uint32_t i = 0; i < partitionCountOf(old_); ++i) {
+        for (std::uint32_t i = 0; i < old_.partitions; ++i) {
             FS_TRY(const auto repository,
                    openRepository(old_.checkpoints, repositoryStreamOf(old_, i)));
             FS_TRY(const std::vector<std::string> objects, repository->list());

@@ -31,7 +31,7 @@ Result<std::uint64_t> writerOfTable(const NextGeneration& next, const SinkSettin
     if (next.earlierStreams.empty()) return running;
     PosixDisk disk;
     FS_TRY(const std::uint64_t owner,
-           ownerOfSink(disk, settings, sinkOfPartition(sink, running, 0)));
+           ownerOfSink(disk, settings, sinkOfPartition(sink, next.cluster.here.roster, 0)));
     return std::ranges::count(next.earlierStreams, owner) > 0 ? sinkClusterOf(owner) : running;
 }
 
@@ -61,7 +61,7 @@ Status rewriteTable(const GenerationWork& preparation, const ReprocessingJob& bu
         mayCommit = mayCommit && (isWhole || isInState);
         if (tookNoStream(disk, data) || (!isWhole && !isInState))
             filling.content = SinkFilling::Content::kNothing;
-        FS_TRY_STATUS(fillSink(disk, {data, {}}, sinkOfPartition(sink, cluster, i), filling));
+        FS_TRY_STATUS(fillSink(disk, {data, {}}, sinkOfPartition(sink, cluster, i, next.roster.plainFirstSink), filling));
     }
     if (!rewrite) return {};
     if (!mayCommit) return rewrite->endRewrite(false);

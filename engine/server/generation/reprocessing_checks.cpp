@@ -71,7 +71,7 @@ Result<ReadPositions> readPositionsOf(const ClusterBackup& cluster)
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(cluster.words, cluster.here.roster));
     const StreamSchema& schema = job.edge.schema;
     std::vector<SourcePosition> logged;
-    for (std::uint32_t i = 0; i < partitionCountOf(cluster.here.roster); ++i) {
+    for (std::uint32_t i = 0; i < cluster.here.roster.partitions; ++i) {
         FS_TRY(const LoggedPosition one, LoggedPosition::ofPartition(cluster, i));
         logged.push_back(one.position);
     }
@@ -233,9 +233,8 @@ Status checkRewritable(const NextGeneration& next, const SinkSettings& settings,
 {
     if (sink.kind == SinkKind::kZmq) return cannotReprocess("a zmq: sink cannot be rewritten");
     PosixDisk disk;
-    const std::uint64_t after = sinkClusterOf(next.roster);
     for (std::uint32_t i = 0; i < next.roster.partitions; ++i) {
-        const SinkUri own = sinkOfPartition(sink, after, i);
+        const SinkUri own = sinkOfPartition(sink, next.roster, i);
         if (own.partition != 0) break;  // partition 0 stands for all in a table or topic
         FS_TRY(std::string deletions, previewFilling(disk, settings, own, writersOfPart(next, i)));
         if (!deletions.empty()) notes.push_back(std::move(deletions));
@@ -252,7 +251,7 @@ void noteSurplusFiles(const NextGeneration& next, const SinkUri& sink,
     if (sink.kind != SinkKind::kFile) return;
     PosixDisk disk;
     for (std::uint32_t i = next.roster.partitions; i < PartitionShare::kCountMax; ++i) {
-        const std::string file = sinkOfPartition(sink, sinkClusterOf(next.roster), i).target;
+        const std::string file = sinkOfPartition(sink, next.roster, i).target;
         const Result<std::uint64_t> writer = sinkStreamOf(disk, file);
         if (writer.ok() && std::ranges::count(writersOfPart(next, i), *writer) > 0)
             notes.push_back("deletes all rows of " + file + ", whose partition was removed");

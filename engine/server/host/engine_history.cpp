@@ -25,7 +25,6 @@ std::unique_ptr<EngineHistory> EngineHistory::open(Options options,
     if (options.bytesMax == 0 || !createHistoryFile(path, control.log)) return nullptr;
     std::unique_ptr<EngineHistory> made(new EngineHistory(parts));
     EngineHistory& self = *made;
-    self.completeSample_ = std::move(options.completeSample);
     const auto announcer = [&self](EventSeverity severity, EventCode code) {
         return [&self, severity, code](const std::string& text) {
             self.announce(severity, code, text, std::make_shared<std::atomic_flag>());
@@ -80,7 +79,6 @@ void EngineHistory::sampleSoon()
         const Instant began = writeStrand_.now();
         if (began < nextAt->load()) return;
         const auto sample = std::make_shared<ClusterSnapshot>(control.snapshot());
-        if (completeSample_) completeSample_(*sample);
         const Instant now = writeStrand_.now();
         *nextAt = now + restAfterReport(sample->shards.size(), now - began);
         writer_->sample(sample);

@@ -12,7 +12,6 @@ public:
     struct Options {
         std::uint64_t bytesMax = 0;
         bool inCluster = false;
-        std::function<void(ClusterSnapshot&)> completeSample = {};  // on the control strand
     };
 
     // Connects itself to `control`. `parts` must be set before start(). Empty: there is no history.
@@ -35,7 +34,6 @@ private:
                   const std::shared_ptr<std::atomic_flag>& noted);
 
     const std::unique_ptr<EngineParts>& parts_;
-    std::function<void(ClusterSnapshot&)> completeSample_;
     StrandThread writeStrand_{"fs-history"};
     StrandThread readStrand_{"fs-history-read"};
     std::unique_ptr<HistoryDriver> writer_;

@@ -285,19 +285,15 @@ Status EngineHost::openDirectory()
     DirectorySettings wanted{sinkSettingsOf(options_), options_.adoptSource, control.log};
     if (options_.shardsGiven) wanted.shards = control.shards;
     if (options_.partition != nullptr) wanted.cluster = options_.partition->stream;
-    if (options_.partition != nullptr && options_.partition->usesMachineFolder) {
-        FS_TRY_STATUS(bindDirectory(*disk_, random_, wanted, directory_));
-    } else {
-        wanted.repository = options_.repository;
-        wanted.members = options_.members;
-        wanted.membersElsewhere = !options_.membersEndpoint.empty();
-        wanted.reserveBytes = control.reserveBytes;
-        FS_TRY_STATUS(prepareDirectory(*disk_, random_, wanted, directory_));
-        options_.members = directory_.members;
-        control.endedWell = directory_.wasSealed;
-        // There is a box for every node that an earlier start allowed.
-        control.nodesMax = std::max(control.autoscale.maxNodes, directory_.boxes);
-    }
+    wanted.repository = options_.repository;
+    wanted.members = options_.members;
+    wanted.membersElsewhere = !options_.membersEndpoint.empty();
+    wanted.reserveBytes = control.reserveBytes;
+    FS_TRY_STATUS(prepareDirectory(*disk_, random_, wanted, directory_));
+    options_.members = directory_.members;
+    control.endedWell = directory_.wasSealed;
+    // There is a box for every node that an earlier start allowed.
+    control.nodesMax = std::max(control.autoscale.maxNodes, directory_.boxes);
     options_.edge.schema = directory_.schema;
     if (directory_.shards == 0) control.endedWell = true;  // nothing is left to recover
     if (directory_.shards == 0) return {};
@@ -341,7 +337,6 @@ EngineOptions EngineHost::engineOptions()
         return sink_ ? runOn(*sinkEnv_, [&] { return sink_->checkAgainst(ends); }) : Status{};
     };
     EngineHistory::Options history{options_.historyBytes, options_.partition != nullptr};
-    if (options_.partition != nullptr) history.completeSample = options_.partition->completeSample;
     history_ = EngineHistory::open(std::move(history), parts_, *network_, control);
     if (options_.partition == nullptr) background_.alerts.emplace(options_.alerts, control);
     return engine;

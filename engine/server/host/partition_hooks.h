@@ -9,8 +9,7 @@
 namespace foreshard {
 
 struct PartitionHooks {
-    std::uint64_t stream = 0;        // by which the sinks know the partition
-    bool usesMachineFolder = false;  // which the machine has locked and stamped
+    std::uint64_t stream = 0;  // by which the sinks know the partition
     // The worker's node uses both before the engine starts. The disk has its repository.
     std::shared_ptr<PosixDisk> disk;
     std::shared_ptr<ZmqNetwork> wires;
@@ -18,8 +17,6 @@ struct PartitionHooks {
     NodeSupervisor* nodes = nullptr;
     // Called after `complete`, and only if the worker has a sink.
     std::function<void(SinkDriver::Options&)> adjustSink = [](SinkDriver::Options& /*sink*/) {};
-    // For the history; may be empty.
-    std::function<void(ClusterSnapshot&)> completeSample;
     // Adds the control log and the replica, before any part starts. May block.
     std::function<Status(Env& control, EngineOptions&)> complete;
 };

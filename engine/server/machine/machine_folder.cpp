@@ -28,7 +28,7 @@ constexpr std::uint16_t kPartitionedRosterType = 142;
 Bytes encodeRosterFile(const Roster& roster)
 {
     const Bytes plain = encodeRoster(roster);
-    return seal(roster.partitions == 0 ? kGuardedRosterType : kPartitionedRosterType,
+    return seal(isUndivided(roster) ? kGuardedRosterType : kPartitionedRosterType,
                 openEnvelope(plain).value().payload);
 }
 
@@ -81,7 +81,7 @@ Result<std::string> MachineFolder::prepare() const
     FS_TRY_STATUS(checkDataFormat(disk, path));
     FS_TRY(std::vector<std::string> names, disk.list(path).during("use data directory " + path));
     std::erase_if(names, [](const std::string& name) {
-        return name == "keys" || name == "joining" || name == "lost+found";
+        return name == "keys" || name == "joining" || name == "broker" || name == "lost+found";
     });
     if (!names.empty()) {
         const bool member = disk.readWhole(rosterFile()).ok() && !hasLeft(*this);

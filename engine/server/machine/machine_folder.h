@@ -40,7 +40,7 @@ struct MachineFolder {
     // And lets its machines in.
     Status keep(const Roster& roster) const;
     // Moves the cluster's control log into a folder of its own, and leaves a copy for the job of an
-    // undivided cluster. May be repeated. REQUIRES: the log is closed.
+    // undivided cluster that is being converted. May be repeated. REQUIRES: the log is closed.
     Status separateLog() const;
 };
 

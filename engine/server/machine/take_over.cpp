@@ -3,6 +3,7 @@
 #include "engine/cluster/etcd/etcd_seed.h"
 #include "engine/cluster/membership/roster_core.h"
 #include "engine/common/base/hex.h"
+#include "engine/common/base/partition_share.h"
 #include "engine/common/env/forwarding_disk.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/wire/codec.h"
@@ -108,7 +109,7 @@ bool holdsRun(const MachineFolder& folder)
 Result<Roster> takeOverRun(const MachineFolder& folder, const EngineHostOptions& engine,
                            Roster blank, Machine first, const LogSink& log)
 {
-    FS_CHECK(blank.partitions == 0);
+    FS_CHECK(blank.partitions == 1);
     first.key = toHex(newCurvePair().open);
     FS_TRY_STATUS(founded(blank, first));  // checks the flags before anything changes
     const DataDirectory data = folder.path;
@@ -124,7 +125,7 @@ Result<Roster> takeOverRun(const MachineFolder& folder, const EngineHostOptions&
     FS_TRY(blank.cluster, reserveClusterId(disk, data, blank.cluster));
     FS_TRY_STATUS(attachRepository(disk, folder.path));
     log(LogLevel::kInfo, "copying the checkpoints to " + publicRepositoryUri(blank.checkpoints));
-    FS_TRY_STATUS(uploadCheckpoints(disk, data, blank.checkpoints, blank.cluster)
+    FS_TRY_STATUS(uploadCheckpoints(disk, data, blank.checkpoints, partitionStream(blank.cluster, 0))
                       .during("copy the checkpoints"));
     for (const std::string& path : {data.members(), data.membersElsewhere(), data.replication()})
         FS_TRY_STATUS(removeTree(path));
@@ -132,23 +133,16 @@ Result<Roster> takeOverRun(const MachineFolder& folder, const EngineHostOptions&
     if (!blank.etcd.empty()) FS_TRY_STATUS(copyLogToEtcd(folder, blank));
     FS_TRY(first.key, folder.ensureKey());
     FS_TRY(Roster roster, founded(std::move(blank), std::move(first)));
+    roster.partitions = 0;
     FS_TRY_STATUS(folder.keep(roster));
     log(LogLevel::kInfo, "the cluster continues the job in " + folder.path
                              + ", with its state, source position and sink position");
     return roster;
 }
 
-Status bindClusterRepository(PosixDisk& disk, const MachineFolder& folder, const Roster& roster)
-{
-    Status bound = bindRepository(disk, folder.path, roster.checkpoints, roster.cluster);
-    if (bound.ok() || roster.runSchema.empty() || roster.version > 1) return bound;
-    FS_TRY_STATUS(disk.remove(DataDirectory(folder.path).at(kRepositoryNote)));
-    return bindRepository(disk, folder.path, roster.checkpoints, roster.cluster);
-}
-
 Status inheritJob(Disk& disk, const DataDirectory& data, const Roster& roster)
 {
-    if (roster.runSchema.empty() || pathExists(data.schema())) return {};
+    if (roster.runSchema.empty() || roster.generation != 0 || pathExists(data.schema())) return {};
     if (roster.runMigrated) FS_TRY_STATUS(disk.writeWhole(data.at(kMigratedMarker), {}));
     FS_TRY(const StreamSchema schema, decodeSchema(roster.runSchema));
     FS_TRY_STATUS(bindSource(disk, data.path(), schema, false));

@@ -21,15 +21,12 @@ Status checkSameSource(const DataDirectory& saved, const EngineHostOptions& engi
 // A cluster continues the first member's copy of the control log. kInvalid: that copy is outdated.
 Status checkFirstMember(Disk& disk, const DataDirectory& data);
 
-// For an undivided cluster. Returns the stored membership list. kInvalid: the directory has
-// another job, and is unchanged.
+// Returns the stored membership list, with which `serve` converts the job to one partition.
+// kInvalid: the directory has another job, and is unchanged.
 Result<Roster> takeOverRun(const MachineFolder& folder, const EngineHostOptions& engine,
                            Roster blank, Machine first, const LogSink& log);
 
-// Replaces the repository of the earlier run, if there was one.
-Status bindClusterRepository(PosixDisk& disk, const MachineFolder& folder, const Roster& roster);
-
-// Gives an edge the stored job of the directory that the cluster has taken over.
+// Gives partition 0 the stored job of the directory that the cluster has taken over.
 Status inheritJob(Disk& disk, const DataDirectory& data, const Roster& roster);
 
 // See seedEtcd().

@@ -18,7 +18,6 @@ public:
     Status configure(EngineHostOptions& options) override
     {
         const std::uint32_t partitions = port_.here.roster.partitions;
-        if (partitions == 0) return {};
         feed_.emplace(HistoryFeed::Options{port_.partition, partitions, port_.claim});
         options.control.onHistory = [this](HistoryEntry entry) {
             const std::lock_guard lock(feedMutex_);
@@ -69,7 +68,7 @@ private:
     WorkerPort port_;
     std::shared_ptr<void> listener_;
     std::mutex feedMutex_;
-    std::optional<HistoryFeed> feed_;  // empty in an undivided cluster
+    std::optional<HistoryFeed> feed_;
     std::shared_ptr<void> feedListener_;
 };
 

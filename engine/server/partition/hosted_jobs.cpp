@@ -64,7 +64,7 @@ HostedJobs::HostedJobs(const MachineOptions& options, const Membership& here, co
 void HostedJobs::addTo(PartitionMachine::Options& machine)
 {
     set_.addTo(machine);
-    if (options_.pgServer != nullptr && rulesOf(machine.roster).dividesJob)
+    if (options_.pgServer != nullptr)
         machine.services.emplace_back(
             std::bind_front(makeStatementService, std::ref(*options_.pgServer)));
 }
@@ -168,7 +168,7 @@ void HostedJobs::reconcile()
             continue;
         }
         Job* const job =
-            (entry->second = std::make_unique<Job>(optionsOf(object), env_.strand, follower_))
+            (entry->second = std::make_unique<Job>(optionsOf(object), env_.strand))
                 .get();
         job->settings = object.job.settings;
         files_.post([this, job, settings = object.job] {

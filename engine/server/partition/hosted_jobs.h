@@ -30,8 +30,8 @@ public:
 
 private:
     struct Job {
-        Job(MachineOptions own, Strand& strand, RosterFollower& follower)
-            : options(std::move(own)), workers(options, strand, follower)
+        Job(MachineOptions own, Strand& strand)
+            : options(std::move(own)), workers(options, strand)
         {
         }
 

@@ -1,7 +1,6 @@
 #include "engine/server/partition/machine_history.h"
 
 #include "engine/cluster/history/cluster_recorder.h"
-#include "engine/cluster/membership/partition_count.h"
 #include "engine/common/env/real/background_priority.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/status/machine_silence.h"
@@ -9,18 +8,12 @@
 
 namespace foreshard {
 
-Status MachineHistory::open(const MachineOptions& machine, const Roster& roster, Network& network,
-                            std::uint64_t bytesMax)
+Status MachineHistory::open(const MachineOptions& machine, Network& network, std::uint64_t bytesMax)
 {
     file_ = {DataDirectory(machine.folder.path).history(), bytesMax,
              std::bind_front(machine.log, LogLevel::kWarning)};
     if (bytesMax == 0 || !createHistoryFile(file_.path, machine.log)) return {};
     strand_.emplace("fs-history").post(useBackgroundPriority);
-    if (rulesOf(roster).engineManagesNodes) {
-        // Creates the tables now, so that the engine and the mirror do not both try to.
-        static_cast<void>(HistoryStore::open(file_.path, bytesMax));
-        return {};
-    }
     writer_.emplace(*strand_,
                     HistoryDriver::Options{machine.folder.path, bytesMax, file_.trouble, {}, true});
     strand_->post([this] { writer_->start(); });

@@ -1,6 +1,6 @@
 #pragma once
-// MachineHistory runs a control machine's history file: its writer, its reader and its mirror. In
-// an undivided cluster, the engine writes and reads the file instead. Lives as long as the process.
+// MachineHistory runs a control machine's history file: its writer, its reader and its mirror.
+// Lives as long as the process.
 #include "engine/cluster/history/history_mirror.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/common/env/real/strand_thread.h"
@@ -13,8 +13,7 @@ namespace foreshard {
 class MachineHistory {
 public:
     // Without this call, or with `bytesMax` 0, only the milestones are kept.
-    Status open(const MachineOptions& machine, const Roster& roster, Network& network,
-                std::uint64_t bytesMax);
+    Status open(const MachineOptions& machine, Network& network, std::uint64_t bytesMax);
     // Call after all other services have been added.
     void addTo(PartitionMachine::Options& machine);
     // Borrows the network.

@@ -11,6 +11,7 @@ struct PartitionCopy {
     std::uint32_t partition = kNoPartition;
     std::string path;
     std::shared_ptr<void> temporary = {};  // removes the directory
+    std::shared_ptr<void> broker = {};     // keeps a private broker running for the checkpoints
 
     // "partitions/3/box/0/..." for a file of a temporary directory.
     std::string shownPath(const std::string& file) const;

@@ -2,7 +2,6 @@
 
 #include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/membership/generation_change.h"
-#include "engine/cluster/partition/coordinator/coordinator_view.h"
 #include "engine/common/env/repository.h"
 #include "engine/common/model/connectors/registry.h"
 #include "engine/common/model/job/job.h"
@@ -44,24 +43,6 @@ Error needsOnePartition(const std::string& what, const std::string& cause,
                                 + advice + ", or use --partitions 1"};
 }
 
-Status checkWords(const RunWords& words, const Roster& roster)
-{
-    if (roster.localAck && roster.partitions > 1)
-        return needsOnePartition("--ack local", "the broker decides who owns a partition",
-                                 "omit --ack");
-    if (roster.localAck) {
-        FS_TRY(const std::vector<std::string> sources, sourceUrisOf(words));
-        for (const std::string& uri : sources)
-            if (uri.starts_with(kDatabaseLogPrefix))
-                return Error{Errc::kInvalid,
-                             "--ack local cannot be used with postgres-cdc: the database would "
-                             "release changes that only one machine has: omit --ack"};
-    }
-    const Result<ProvisionerSpec> provisioner = parseProvisioner(words.provisioner);
-    if (!provisioner.ok()) return provisioner.error();
-    return {};
-}
-
 Status checkConnectors(const EngineHostOptions& options, std::uint32_t partitions)
 {
     if (sourceOfKind(options.edge.schema, SourceKind::kStandardInput))
@@ -74,7 +55,7 @@ Status checkConnectors(const EngineHostOptions& options, std::uint32_t partition
     if (partitions > 1 && options.sink.kind == SinkUri::Kind::kZmq)
         return needsOnePartition("a zmq: sink", "its process accepts one writer",
                                  "use a database, a broker or files");
-    return partitions == 0 ? Status{} : checkDivisible(options.edge.schema);
+    return checkDivisible(options.edge.schema);
 }
 
 bool skipsLostInput(const StreamSchema& schema)
@@ -168,14 +149,12 @@ std::string partitionFolder(const std::string& generationData, std::uint32_t par
 std::string partitionFolder(const std::string& machineData, const Roster& roster,
                             std::uint32_t partition)
 {
-    if (rulesOf(roster).usesMachineFolder) return machineData;
     return partitionFolder(generationFolder(machineData, roster), partition);
 }
 
 SinkUri sinkOfPartition(const SinkUri& sink, const Roster& roster, std::uint32_t partition)
 {
-    return rulesOf(roster).dividesJob ? sinkOfPartition(sink, sinkClusterOf(roster), partition)
-                                      : sink;
+    return sinkOfPartition(sink, sinkClusterOf(roster), partition, roster.plainFirstSink);
 }
 
 Result<std::string> replicaOfSource(const RunWords& words)
@@ -191,22 +170,20 @@ Result<std::string> replicaOfSource(const RunWords& words)
                          "settings: pass --replica with ?settings=/FILE"};
         return withoutTarget(uri);
     }
-    return Error{
-        Errc::kInvalid,
-        "a job with partitions needs a broker for its logs: the source is not a broker: add "
-        "--replica jetstream:HOST:PORT or --replica kafka:HOST:PORT"};
+    return std::string();
 }
 
 Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& roster)
 {
-    FS_TRY_STATUS(checkWords(words, roster));
+    FS_TRY_STATUS(isUndivided(roster) ? checkIsConverted(roster) : Status{});
+    FS_TRY_STATUS(parseProvisioner(words.provisioner));
     words.nodes = 1;
-    if (rulesOf(roster).dividesJob) {
-        words.balance = "off";      // the coordinator balances
-        words.durability = "none";  // the partition log repairs the local copy
-    }
-    if (words.policy.empty()) words.policy = rulesOf(roster).defaultPolicy;
-    if (words.policy == "promise") words.policy = rulesOf(roster).plainPromise;
+    words.balance = "off";      // the coordinator balances
+    words.durability = "none";  // the partition log repairs the local copy
+    if (words.policy.empty()) words.policy = "target:5s";
+    // A successor fetches from the broker what follows the checkpoints, which is slower than the
+    // local replay that a promise assumes.
+    if (words.policy == "promise") words.policy = "promise:1s,10%,4MB";
     words.provisioner = RunWords{}.provisioner;
     FS_TRY(EngineHostOptions options, engineOptions(words));
     FS_TRY_STATUS(checkConnectors(options, roster.partitions));
@@ -215,11 +192,6 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
     options.predictor = false;
     options.control.autoscale = {};
     options.noRestart.clear();
-    if (!rulesOf(roster).dividesJob) {
-        options.control.silence = CoordinatorView::kNodeSilence;
-        if (roster.localAck) options.edge.ack = AckMode::kLocal;
-        return options;
-    }
     FS_TRY(PartitionedJob job, partitionJob(options.edge.schema, roster.partitions));
     options.edge.schema = std::move(job.schema);
     options.edge.feedsPredictor = !options.predictorEndpoint.empty();
@@ -228,7 +200,6 @@ Result<EngineHostOptions> partitionedJobOptions(RunWords words, const Roster& ro
         options.edge.latencyBudget = kDefaultLatencyBudget;
     options.edge.ratePerSecond /= roster.partitions;
     if (words.shards == 0) options.control.shards = kShardsOfAPartition;
-    options.shardsGiven = false;
     return options;
 }
 
@@ -236,19 +207,17 @@ Result<EngineHostOptions> partitionOptions(const RunWords& words, const Roster& 
                                            std::uint32_t partition)
 {
     FS_TRY(EngineHostOptions options, partitionedJobOptions(words, roster));
+    options.shardsGiven = false;
     EdgeOptions& edge = options.edge;
     edge.dataDirectory = words.data;
-    if (!roster.replica.empty()) {
-        FS_TRY(edge.logs, openBrokerLogs(roster.replica, storageOf(roster)));
-    }
-    if (!rulesOf(roster).dividesJob) return options;
+    FS_TRY(edge.logs, openBrokerLogs(roster.replica, storageOf(roster)));
     edge.skipsLostInput = skipsLostInput(edge.schema);
     edge.partition = edge.doors->partition = {partition, roster.partitions};
     if (roster.change.step == GenerationStep::kBuilding) FS_TRY_STATUS(detachSinks(options));
     if (options.sink.kind != SinkUri::Kind::kNull)
-        options.sink = sinkOfPartition(options.sink, sinkClusterOf(roster), partition);
+        options.sink = sinkOfPartition(options.sink, roster, partition);
     for (SinkUri& sink : options.moreSinks)
-        sink = sinkOfPartition(sink, sinkClusterOf(roster), partition);
+        sink = sinkOfPartition(sink, roster, partition);
     return options;
 }
 
@@ -257,8 +226,8 @@ Status bindPartition(PosixDisk& disk, const EngineHostOptions& options, const Ro
     const std::string& data = options.control.dataDirectory;
     FS_TRY_STATUS(checkDataFormat(disk, data));
     FS_TRY_STATUS(stampDataFormat(disk, data, roster.dataFormat));
-    FS_TRY_STATUS(rulesOf(roster).usesMachineFolder ? inheritJob(disk, data, roster)
-                                                    : markPartitioned(disk, data));
+    FS_TRY_STATUS(markPartitioned(disk, data));
+    FS_TRY_STATUS(inheritJob(disk, data, roster));
     // The partition's JobRecord says from when another lateness or keep applies.
     const Result<StreamSchema> stored = schemaOf(disk, data);
     if (!stored.ok() || !isSameUpToLimits(*stored, options.edge.schema))
@@ -282,8 +251,6 @@ Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOpti
     log.retainBytes = options.edge.boxes.retainBytes;
     log.retainAge = options.edge.boxes.retainAge;
     log.keepCheckpoints = options.control.keepCheckpoints;
-    log.keepsHistory = !options.edge.partition.isPartitioned();
-    log.keepsUnlogged = options.edge.ack == AckMode::kLocal;
     log.log = options.control.log;
     return log;
 }
@@ -291,7 +258,6 @@ Result<PartitionLogOptions> partitionLogOptions(Disk& disk, const EngineHostOpti
 Result<bool> copyPartitionHistory(EngineHostOptions options, const Roster& roster,
                                   const std::string& directory, const std::vector<SinkUri>& sinks)
 {
-    if (roster.replica.empty()) return false;
     SystemRandom random;
     options.control.dataDirectory = directory;
     // The stages after a shuffle need no input from the source's broker.
@@ -366,7 +332,7 @@ Status checkUnusedSinkFiles(const EngineHostOptions& job, const Roster& roster)
     for (const SinkUri& sink : settings.sinks) {
         if (sink.kind != SinkUri::Kind::kFile) continue;
         for (std::uint32_t partition = 0; partition < roster.partitions; ++partition) {
-            const SinkUri file = sinkOfPartition(sink, sinkClusterOf(roster), partition);
+            const SinkUri file = sinkOfPartition(sink, roster, partition);
             const Result<std::uint64_t> owner = ownerOfSink(disk, settings, file);
             // The folder may not exist yet.
             if (owner.ok() ? *owner == 0 : owner.error().code == Errc::kNotFound) continue;

@@ -10,13 +10,12 @@ namespace foreshard {
 // Has the partitions of the roster's generation.
 std::string generationFolder(const std::string& machineData, const Roster& roster);
 std::string partitionFolder(const std::string& generationData, std::uint32_t partition);
-// The machine's own directory, if the cluster is undivided.
 std::string partitionFolder(const std::string& machineData, const Roster& roster,
                             std::uint32_t partition);
 // The file, subject or part of a table that the partition writes.
 SinkUri sinkOfPartition(const SinkUri& sink, const Roster& roster, std::uint32_t partition);
 
-// The --replica URI of the job's first broker, with its login. kInvalid: the job has none.
+// The --replica URI of the job's first broker, with its login; empty if it has none.
 Result<std::string> replicaOfSource(const RunWords& words);
 
 // What all partitions have in common. kInvalid or kUnsupported name what the cluster cannot run.

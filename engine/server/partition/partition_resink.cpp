@@ -31,7 +31,7 @@ Result<SinkUri> chosenSink(const RunWords& words, const Roster& roster, const st
                                      + (names.empty() ? "it has none" : names)};
 }
 
-bool isSharedSink(const SinkUri& sink) { return sinkOfPartition(sink, 0, 1).partition != 0; }
+bool isSharedSink(const SinkUri& sink) { return sinkOfPartition(sink, 0, 1, false).partition != 0; }
 
 FillingPlan fillingFor(const PartitionResink& request, const SinkUri& sink)
 {
@@ -66,14 +66,14 @@ Result<std::uint64_t> loggedMessages(const Roster& roster)
 }
 
 Result<std::uint64_t> fillFromCopy(const PartitionCopy& copy, const SinkUri& sink,
-                                   std::uint64_t cluster, const PartitionResink& request,
+                                   const Roster& roster, const PartitionResink& request,
                                    SinkFilling::Step step, std::unique_ptr<Store>& rewrite)
 {
     ResinkOptions options = request.options;
     options.data = copy.path;
     PosixDisk disk;
     FS_TRY_STATUS(attachRepository(disk, copy.path));
-    const std::uint64_t stream = partitionStream(cluster, copy.partition);
+    const std::uint64_t stream = outputStreamOf(roster, copy.partition);
     SinkFilling filling{.stream = stream,
                         .owner = stream,
                         .inUse = step == SinkFilling::Step::kCheck,
@@ -82,7 +82,7 @@ Result<std::uint64_t> fillFromCopy(const PartitionCopy& copy, const SinkUri& sin
                         .rewrite = &rewrite};
     filling.content = tookNoStream(disk, copy.path) ? SinkFilling::Content::kNothing
                                                     : fillingFor(request, sink).content;
-    auto rows = fillSink(disk, options, sinkOfPartition(sink, cluster, copy.partition), filling);
+    auto rows = fillSink(disk, options, sinkOfPartition(sink, roster, copy.partition), filling);
     if (rows.ok()) return rows;
     Error error = rows.error();
     if (error.code == Errc::kGap)
@@ -131,7 +131,7 @@ Result<ResinkReport> resinkPartitions(const MachineFolder& folder, const Members
             continue;
         for (const PartitionCopy& copy : copies) {
             FS_TRY(const auto rows,
-                   fillFromCopy(copy, sink, sinkClusterOf(roster), request, step, rewrite));
+                   fillFromCopy(copy, sink, roster, request, step, rewrite));
             report.rows += rows;
         }
         FS_TRY(const std::uint64_t after, loggedMessages(roster));

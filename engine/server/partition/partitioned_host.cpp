@@ -3,13 +3,13 @@
 #include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/membership/generation_change.h"
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/cluster/membership/succession.h"
 #include "engine/cluster/overview/overview_service.h"
-#include "engine/cluster/overview/undivided_status.h"
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/job/directory/data_format.h"
+#include "engine/server/conversion/cluster_conversion.h"
+#include "engine/server/conversion/undivided_job.h"
 #include "engine/server/deploy/job_manager.h"
 #include "engine/server/deploy/task_runner.h"
 #include "engine/server/forecast/machine_forecasts.h"
@@ -29,8 +29,6 @@
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/predecessor.h"
 #include "engine/server/partition/repairs.h"
-#include "engine/server/partition/undivided/edge_folder.h"
-#include "engine/server/partition/undivided/undivided_lead.h"
 #include "engine/server/partition/view_service.h"
 #include "engine/server/partition/worker/worker_processes.h"
 
@@ -50,15 +48,11 @@ constexpr Nanos kFlushTakes = 300ms;     // of the last messages and the history
 constexpr char kNoLeader[] =
     "machine: no leader: workers keep running, but partitions cannot move: start a majority of the "
     "control machines";
-constexpr char kNoLeaderOfUndivided[] =
-    "machine: no leader: most control machines are unreachable, the next edge is waiting, or this "
-    "machine was removed: read the log of an edge";
 
 std::string whyNoLeader(const MachineDoor& door, const Machine& self)
 {
     const Roster& roster = door.roster();
-    if (!awaitsConversion(roster))
-        return rulesOf(roster).followsLeader ? kNoLeaderOfUndivided : kNoLeader;
+    if (!awaitsConversion(roster)) return kNoLeader;
     // Only control machines hear the others.
     const std::string awaited =
         self.is(MachineRole::kControl) ? conversionWarning(roster, door.machines()) : "";
@@ -70,6 +64,19 @@ BalanceMode balanceOf(const RunWords& words)
     return named<BalanceMode>(words.balance).value_or(BalanceMode::kOff);
 }
 
+// What a machine offers to clients and operators, besides running partitions.
+struct MachineServices {
+    std::optional<FolderCleaner> cleaner;
+    std::optional<MachineAlerts> alerts;
+    std::optional<MachineForecasts> forecasts;
+    std::shared_ptr<void> drills;
+    std::unique_ptr<ProducerRelay> producers;
+    std::shared_ptr<void> views;
+    std::shared_ptr<void> tasks;
+    std::shared_ptr<void> log;
+    std::optional<LeaderAdmin> admin;
+};
+
 class PartitionedHost {
 public:
     explicit PartitionedHost(MachineOptions options) : options_(std::move(options)) {}
@@ -78,7 +85,7 @@ public:
     {
         FS_TRY_STATUS(open());
         std::uint32_t format = now_.roster.dataFormat;
-        const bool sharesLog = jobSharesControlLog(now_.roster);
+        const ConversionStage stage = conversionStageOf(now_.roster);
         std::uint64_t generation = now_.roster.generation;
         const MachineRoles roles = now_.self.roles;
         UsageMeter usage(options_.folder.path, UsageMeter::Scope::kWithChildren);
@@ -90,10 +97,9 @@ public:
                 std::this_thread::sleep_for(kFlushTakes);
                 return {};
             }
-            if (sharesLog != jobSharesControlLog(now_.roster)) restart("the data format changed");
+            if (stage != conversionStageOf(now_.roster)) restart("the conversion has advanced");
             if (std::exchange(generation, now_.roster.generation) != now_.roster.generation) {
-                if (!rules().dividesJob || roles != now_.self.roles)
-                    restart("the machine has other duties");
+                if (roles != now_.self.roles) restart("the machine has other duties");
                 FS_TRY_STATUS(switchGeneration());
                 settings = now_.roster.settings;
             }
@@ -109,7 +115,7 @@ public:
                 options_.log(LogLevel::kInfo,
                              {LogTopic::kMachine,
                               "machine: the " + changed + " changed: restarting workers"});
-                strand_.post([this] { restartWorkers(); });
+                strand_.post([this] { machine_->agent().restartWorkers(); });
             }
             strand_.post([this, now = usage.read()] { machine_->door().reportUsage(now); });
             std::this_thread::sleep_for(kHostStep);
@@ -118,8 +124,6 @@ public:
     }
 
 private:
-    const ClusterRules& rules() const { return kind_.rules; }
-
     [[noreturn]] void restart(const std::string& reason)
     {
         options_.log(LogLevel::kInfo, {LogTopic::kMachine, "machine: " + reason + ": restarting"});
@@ -171,13 +175,14 @@ private:
 
     Status openJobServices(const RunWords& words)
     {
+        if (isUndivided(now_.roster)) return {};
         if (services_.producers) {
             services_.producers->setPartitions(now_.roster.partitions);
         } else {
             FS_TRY(services_.producers,
                    ProducerRelay::open(options_, now_, words, *wires_, machine_->services()));
         }
-        if (now_.self.is(MachineRole::kNode) && !rules().usesMachineFolder)
+        if (now_.self.is(MachineRole::kNode))
             services_.cleaner.emplace(options_, now_, *env_, workers_);
         return {};
     }
@@ -192,12 +197,10 @@ private:
         disk_.keepPrivate(folder.path);
         FS_TRY(lock_, disk_.lock(data.lock()).during("use data directory " + folder.path));
         FS_TRY_STATUS(stampDataFormat(disk_, data, now_.roster.dataFormat));
-        kind_.rules = rulesOf(now_.roster);
-        FS_TRY_STATUS(rules().usesMachineFolder ? openUndivided(words)
-                                                : markPartitioned(disk_, data));
         LeaderAdmin::stayDownAfterDrill(folder);
         // After a restart in place, the previous workers are exiting.
         waitUntil(1s, [] { return ::waitpid(-1, nullptr, WNOHANG) < 0; });
+        FS_TRY_STATUS(prepareConversion());
         FS_TRY_STATUS(prepareGenerationFolder(disk_, options_, now_.roster));
         CrashHandler::install({});
         const auto refused = [this](const KeyRefusal& refusal) {
@@ -207,7 +210,7 @@ private:
         wires_.emplace(WireSecurity{folder.keys().path, false, refused});
         env_.emplace(Env{strand_, disk_, *wires_, random_});
         if (now_.self.is(MachineRole::kControl))
-            FS_TRY_STATUS(history_.open(options_, now_.roster, *wires_, words.historyBytes));
+            FS_TRY_STATUS(history_.open(options_, *wires_, words.historyBytes));
         services_.alerts.emplace(options_, now_.self, strand_).configure(now_.roster);
         services_.forecasts.emplace(options_, now_.self, strand_).configure(now_.roster.settings);
         services_.forecasts->shareLoadHistory(
@@ -221,38 +224,15 @@ private:
         return {};
     }
 
-    Status openUndivided(const RunWords& words)
+    Status prepareConversion()
     {
-        if (now_.self.is(MachineRole::kControl) && !jobSharesControlLog(now_.roster))
-            FS_TRY_STATUS(options_.folder.separateLog());
-        if (now_.self.is(MachineRole::kEdge))
-            FS_TRY_STATUS(bindEdgeFolder(options_.folder, now_.roster, words));
-        kind_.lead.emplace(options_, now_.roster, strand_, member_, leads_);
-        return {};
-    }
-
-    void addUndivided(PartitionMachine::Options& machine)
-    {
-        machine.services.emplace_back(makeUndividedStatus);
-        machine.mayCoordinate = [this](RosterKeeper& keeper) {
-            return mayLead(keeper.roster(), keeper.self()) && kind_.lead->mayCoordinate(keeper);
-        };
-        machine.onLeaderHeard = [this, before = std::move(machine.onLeaderHeard)] {
-            if (before) before();
-            kind_.lead->leaderHeard();
-        };
-    }
-
-    bool ownsUndividedJob()
-    {
-        return rules().followsLeader && keeper_ != nullptr
-               && machine_->agent().ownerOf(0) == keeper_->self().name;
-    }
-
-    // The guests of an undivided job read the settings when they become the owner.
-    void restartWorkers()
-    {
-        if (rules().nodesHaveSettings || ownsUndividedJob()) machine_->agent().restartWorkers();
+        const ConversionStage stage = conversionStageOf(now_.roster);
+        if (stage == ConversionStage::kAwaitingMachines) return {};
+        const DataDirectory partition = partitionFolder(options_.folder.path, 0);
+        FS_TRY_STATUS(moveUndividedJob(options_.folder, partition));
+        if (stage == ConversionStage::kCopying)
+            conversion_.emplace(options_, partition, strand_, member_, leads_);
+        return markPartitioned(disk_, options_.folder.path);
     }
 
     Status startMachine(const RunWords& words)
@@ -267,19 +247,15 @@ private:
         machine.onNoLeader = [this, self = now_.self] {
             options_.log(LogLevel::kWarning, whyNoLeader(machine_->door(), self));
             // The machine may have been removed, and then joins again.
-            if (options_.elastic && !stopping_
-                && ((workers_.isIdle() && jobs_->isIdle()) || rules().followsLeader))
+            if (options_.elastic && !stopping_ && workers_.isIdle() && jobs_->isIdle())
                 CrashHandler::startAnew();
         };
         if (options_.metrics != nullptr)
             machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
         services_.alerts->addTo(machine);
-        machine.services.emplace_back(makeNoJobGate);
-        if (rules().engineManagesNodes)
-            addUndivided(machine);
-        else
-            machine.services.insert(machine.services.end(),
-                                    {makeOverviewService, makeEventService});
+        if (conversion_) machine.convert = std::bind_front(&ClusterConversion::advance, &*conversion_);
+        machine.services.insert(machine.services.end(),
+                                {makeNoJobGate, makeOverviewService, makeEventService});
         services_.forecasts->addTo(machine);
         machine.services.emplace_back([](const CoordinatorPort& port) {
             return std::make_unique<GenerationCoordinator>(port);
@@ -298,20 +274,19 @@ private:
         services_.drills = obeyDrills(*machine_, workers_, options_.folder, stopping_);
         FS_TRY_STATUS(machine_->start());
         jobs_->start(*machine_);
-        services_.views = serveViews(options_, now_.roster, machine_->services(), strand_,
-                                     rules().dividesJob ? &jobs_->catalog() : nullptr);
+        if (!isUndivided(now_.roster))
+            services_.views =
+                serveViews(options_, now_.roster, machine_->services(), strand_, &jobs_->catalog());
         services_.log =
             serveMachineLog(options_.folder.path, machine_->door(), machine_->services(), strand_);
-        sample(strand_.wallNow(), now_.self.is(MachineRole::kNode) && !rules().followsLeader);
+        sample(strand_.wallNow(), now_.self.is(MachineRole::kNode));
         return now_.self.is(MachineRole::kControl) ? openMember() : Status{};
     }
 
     Status openMember()
     {
         const auto onLead = [this](bool leads) {
-            if (leads_.exchange(leads) && !leads && !stopping_ && ownsUndividedJob())
-                options_.log(LogLevel::kWarning,
-                             "machine: no longer the leader: the job moves to the next leader");
+            leads_ = leads;
             machine_->lead(leads);
         };
         FS_TRY_STATUS(member_.open(machine_->env(), options_, now_, onLead,
@@ -357,7 +332,6 @@ private:
         const std::optional<bool> led =
             await(options_.drainTimeout, [this, &agent](const auto& done) {
                 if (awaitsConversion(machine_->door().roster())) return done(false);
-                if (ownsUndividedJob()) return done(true);
                 jobs_->drainWith(agent, done);
             });
         if (!led)
@@ -365,22 +339,9 @@ private:
                          "machine: --drain-timeout is over: the remaining partitions fail over");
         await(kLastOwnerStopsWithin,
               [this](const auto& done) { jobs_->shutDown([done] { done(true); }); });
-        const std::optional<bool> ownedAlone =
-            await(kLastOwnerStopsWithin + Agent::kStopGrace, [this, &agent](const auto& done) {
-                // With --ack local, no successor is as good as this machine.
-                const bool isAlone =
-                    ownsUndividedJob()
-                    && (!keeper_->isReady()
-                        || !checkSuccession(keeper_->roster(), keeper_->machines(), {}).ok());
-                agent.shutDown([done, isAlone] { done(isAlone); },
-                               isAlone ? kLastOwnerStopsWithin : Agent::kStopGrace);
-            });
-        if (ownedAlone == true && now_.roster.localAck && !now_.roster.replica.empty()
-            && !workers_.hasEndedWell())
-            return Error{Errc::kUnavailable,
-                         "machine: the partition log lacks acknowledged records: they are lost if "
-                         "another edge becomes the leader: start this machine before the broker "
-                         "recovers"};
+        await(kLastOwnerStopsWithin + Agent::kStopGrace, [&agent](const auto& done) {
+            agent.shutDown([done] { done(true); }, Agent::kStopGrace);
+        });
         await(kRepairRequestMax,
               [this](const auto& done) { repairs_->driver.flush([done] { done(true); }); });
         const std::optional<bool> handed = await(kLeadTransferMax, [this](const auto& done) {
@@ -389,7 +350,6 @@ private:
             done(asked);
         });
         if (handed == true) waitUntil(kLeadTransferMax, [this] { return !leads_; });
-        if (rules().engineManagesNodes) strand_.post([this] { machine_->door().sayFarewell(); });
         std::this_thread::sleep_for(kFlushTakes);
         if (led != false && options_.elastic) leaveElastic(options_.folder, now_, options_.log);
         return {};
@@ -405,25 +365,12 @@ private:
     StrandThread strand_{"fs-machine"};
     std::optional<Env> env_;
     MachineHistory history_;
-    WorkerProcesses workers_{options_, strand_, follower_};
+    WorkerProcesses workers_{options_, strand_};
     std::optional<HostedJobs> jobs_;
     std::optional<PartitionMachine> machine_;
     std::unique_ptr<Repairs> repairs_;
-    struct {
-        std::optional<FolderCleaner> cleaner;
-        std::optional<MachineAlerts> alerts;
-        std::optional<MachineForecasts> forecasts;
-        std::shared_ptr<void> drills;
-        std::unique_ptr<ProducerRelay> producers;
-        std::shared_ptr<void> views;
-        std::shared_ptr<void> tasks;
-        std::shared_ptr<void> log;
-        std::optional<LeaderAdmin> admin;
-    } services_;
-    struct {
-        ClusterRules rules;
-        std::optional<UndividedLead> lead;
-    } kind_;
+    MachineServices services_;
+    std::optional<ClusterConversion> conversion_;
     MemberLog member_;
     RosterKeeper* keeper_ = nullptr;
     std::atomic<bool> leads_{false};

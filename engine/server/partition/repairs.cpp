@@ -10,7 +10,7 @@ namespace {
 RepairDriver::Options repairOptions(const MachineOptions& machine, const Roster& roster)
 {
     RepairDriver::Options options;
-    options.partitions = partitionCountOf(roster);
+    options.partitions = std::max(1U, roster.partitions);  // also during a conversion
     const std::string folder = generationFolder(machine.folder.path, roster);
     const std::uint64_t storage = storageOf(roster);
     options.endsFile = logEndsFile(folder);

@@ -29,19 +29,19 @@ void noteAnswer(ServerAnswers& answers, const std::string& server, const Status&
 
 void tryBrokers(const Roster& roster, const EngineHostOptions& job, ServerAnswers& answers)
 {
-    const std::uint64_t repositories = std::max(1U, roster.partitions);
-    if (!roster.replica.empty()) {
-        const bool shared = roster.checkpoints == roster.replica;
+    const std::uint64_t repositories = roster.partitions;
+    const bool shared = roster.checkpoints == roster.replica;
+    // A private broker does not run yet.
+    if (!roster.brokerMachine.empty() && shared) return;
+    if (roster.brokerMachine.empty()) {
         const std::uint64_t logs =
-            roster.partitions == 0
-                ? 1
-                : roster.partitions * (1 + countShuffles(job.edge.schema, roster.partitions));
+            roster.partitions * (1 + countShuffles(job.edge.schema, roster.partitions));
         const Result<std::uint32_t> replicas =
             tryBrokerLogs(roster.replica, roster.cluster, logs + (shared ? repositories : 0));
         if (!replicas.ok()) {
             noteAnswer(answers, "the broker", replicas.error());
             if (shared) return;
-        } else if (*replicas == 1 && roster.partitions != 0) {
+        } else if (*replicas == 1) {
             answers.warnings.emplace_back(
                 "the partition logs get a replication factor of 1: the broker that stores the "
                 "cluster's state has only one copy of it");
@@ -57,9 +57,6 @@ ServerAnswers tryServers(const Roster& roster, const EngineHostOptions& job, boo
 {
     ServerAnswers answers;
     tryBrokers(roster, job, answers);
-    if (roster.localAck && roster.partitions != 0)
-        answers.warnings.emplace_back(
-            "--ack local has no effect: a partition acknowledges a record once its log has it");
     return sinksAreNew ? trySinks(roster, job, std::move(answers)) : answers;
 }
 
@@ -74,7 +71,7 @@ ServerAnswers trySinks(const Roster& roster, const EngineHostOptions& job, Serve
         settings.sinks.clear();
         for (std::uint32_t i = 0;
              i < roster.partitions && sink.connector().sink->targetPerPartition; ++i)
-            settings.sinks.push_back(sinkOfPartition(sink, roster.cluster, i));
+            settings.sinks.push_back(sinkOfPartition(sink, roster, i));
         if (settings.sinks.empty()) settings.sinks = {sink};
         noteAnswer(answers, "a sink", checkNewSinks(disk, settings));
     }

@@ -50,7 +50,7 @@ Status checkKeptSinks(const std::vector<SinkUri>& before, const std::vector<Sink
 // Partition 0 stands for all in a table or topic that they share.
 std::uint32_t targetsOf(const SinkUri& sink, const Roster& roster)
 {
-    return sinkOfPartition(sink, roster, 1).partition != 0 ? 1 : partitionCountOf(roster);
+    return sinkOfPartition(sink, roster, 1).partition != 0 ? 1 : roster.partitions;
 }
 
 Status checkReaddressed(const SinkSettings& settings, const SinkUri& sink, const Roster& roster)
@@ -97,7 +97,7 @@ Status checkHistoryIsWhole(const MachineFolder& folder, const Roster& roster, Ru
         if (isWhole) return {};
     }
     words.data = DataDirectory(folder.path).at("history." + std::to_string(::getpid()));
-    for (std::uint32_t i = 0; i < partitionCountOf(roster); ++i) {
+    for (std::uint32_t i = 0; i < roster.partitions; ++i) {
         FS_TRY(EngineHostOptions options, partitionOptions(words, roster, i));
         const Result<bool> isWhole =
             copyPartitionHistory(std::move(options), roster, words.data, sinks);
@@ -157,7 +157,7 @@ Status recordJobBeforeChange(const Roster& roster, const RunWords& before)
 {
     FS_TRY(const EngineHostOptions running, partitionedJobOptions(before, roster));
     StrandThread strand("fs-record");
-    for (std::uint32_t i = 0; i < partitionCountOf(roster); ++i) {
+    for (std::uint32_t i = 0; i < roster.partitions; ++i) {
         FS_TRY(const auto repository,
                openRepository(roster.checkpoints, repositoryStreamOf(roster, i)));
         FS_TRY(const auto objects, repository->list());

@@ -22,7 +22,7 @@ std::set<std::uint64_t> writersOfSink(const SinkSettings& settings, const SinkUr
     const std::uint32_t parts = sink.kind == SinkKind::kFile ? PartitionShare::kCountMax : 1;
     for (std::uint32_t i = 0; i < parts; ++i) {
         const Result<std::uint64_t> owner =
-            ownerOfSink(disk, settings, sinkOfPartition(sink, 0, i));
+            ownerOfSink(disk, settings, sinkOfPartition(sink, 0, i, false));
         if (owner.ok() && *owner != 0)
             streams.insert(*owner - (partitionStream(0, i) - partitionStream(0, 0)));
     }
@@ -67,7 +67,7 @@ Result<SinkRewrite> planSinkRewrite(const catalog::JobDefinition& definition, co
         rewrite.settingLines += Bytes(kRewrittenStreamLine) + std::to_string(stream) + '\n';
     PosixDisk disk;
     for (std::uint32_t i = 0; i < roster.partitions; ++i) {
-        const SinkUri own = sinkOfPartition(sink, sinkClusterOf(roster), i);
+        const SinkUri own = sinkOfPartition(sink, roster, i);
         if (own.partition != 0) break;  // partition 0 stands for all in a table
         std::vector<std::uint64_t> streams;
         streams.reserve(writers.size() + 1);

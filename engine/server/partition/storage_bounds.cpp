@@ -1,6 +1,5 @@
 #include "engine/server/partition/storage_bounds.h"
 
-#include "engine/cluster/membership/cluster_rules.h"
 #include "engine/cluster/partition/log/default_history.h"
 #include "engine/cluster/partition/log/partition_log.h"
 #include "engine/connectors/format/source_kinds.h"
@@ -13,15 +12,14 @@ StorageBounds StorageBounds::of(const EdgeOptions& edge, const Roster& roster)
 {
     const StorageBounds chosen{edge.boxes.retainBytes, edge.boxes.retainBytes,
                                edge.boxes.retainAge.count() > 0};
-    if (chosen.diskBytes > 0 || chosen.isLimitedByAge || rulesOf(roster).keepsAllInput)
-        return chosen;
+    if (chosen.diskBytes > 0 || chosen.isLimitedByAge) return chosen;
     // Reprocessing fills the sinks from its buffer boxes.
     const bool isCache = roster.change.step != GenerationStep::kBuilding
                          && !sourceOfKind(edge.schema, SourceKind::kPushed);
     return {isCache ? kDefaultHistoryBytes : 0, kDefaultHistoryBytes};
 }
 
-std::string StorageBounds::describe(const Roster& roster) const
+std::string StorageBounds::describe() const
 {
     const auto amount = [this](std::uint64_t bytes) -> std::string {
         if (bytes > 0)
@@ -30,9 +28,8 @@ std::string StorageBounds::describe(const Roster& roster) const
     };
     std::string text =
         "besides its state, each partition keeps " + amount(diskBytes) + " on its machine";
-    if (!roster.replica.empty()) text += ", and " + amount(logBytes) + " in the broker";
+    text += ", and " + amount(logBytes) + " in the broker";
     if (diskBytes == 0 && !isLimitedByAge) text += ": set retain-bytes to limit that";
-    if (roster.replica.empty()) return text;
     const std::uint64_t copiedBytes = kCopySegmentsMax * PartitionLogOptions{}.copySegmentBytes
                                       + CopiedRepository::Options{}.bytesMax;
     return text + "\nits machine also caches up to "

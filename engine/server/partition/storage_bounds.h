@@ -14,7 +14,7 @@ struct StorageBounds {
     // By default the buffer boxes are a cache, unless they may have the only copy of the input.
     static StorageBounds of(const EdgeOptions& edge, const Roster& roster);
     // One line.
-    std::string describe(const Roster& roster) const;
+    std::string describe() const;
 };
 
 }  // namespace foreshard

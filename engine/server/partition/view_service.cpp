@@ -22,7 +22,6 @@ public:
     void started(EngineHost& engine) override
     {
         const auto status = [this, &engine] {
-            if (rulesOf(port_.here.roster).engineManagesNodes) return engine.snapshot();
             const ClusterSnapshot whole = engine.snapshot();
             ClusterSnapshot details =
                 detailsOf(whole, port_.partition, port_.here.roster.partitions);
@@ -65,7 +64,7 @@ std::shared_ptr<void> serveViews(const MachineOptions& machine, const Roster& ro
     pg::Server* const server = machine.pgServer;
     if (server == nullptr) return {};
     server->start(
-        partitionCountOf(roster),
+        roster.partitions,
         [&services](std::uint32_t partition, SharedBytes asked) {
             services.send({{}, partition}, kViewService, std::move(asked));
         },

@@ -310,7 +310,7 @@ void SimWorker::report()
 void SimWorker::stop()
 {
     control_.post([this] {
-        if (core_.exitsOnStop(log_ && log_->holdsBatches(), false)) return exit("stopped");
+        if (core_.exitsOnStop(log_ && log_->holdsBatches())) return exit("stopped");
         plain_.network.send("operator", "control", encode(Command{.body = StopCommand{}}));
     });
 }

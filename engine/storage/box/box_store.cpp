@@ -108,7 +108,7 @@ Result<std::unique_ptr<BoxStore>> BoxStore::open(Env& env, Options options,
     return store;
 }
 
-Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done, std::function<void()> onDisk)
+Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done)
 {
     FS_CHECK(!frames.empty());
     FS_CHECK(batchesInFlight() < kBatchesInFlightMax);
@@ -137,7 +137,7 @@ Status BoxStore::append(std::vector<BoxFrame> frames, File::Done done, std::func
         sizes[box] += stored[i].size();
         writes[box].push_back(stored[i]);
     }
-    pending_.push_back({batch, writes.size(), std::move(done), Status{}, std::move(onDisk)});
+    pending_.push_back({batch, writes.size(), std::move(done), Status{}});
     std::vector<FrameEntry> entries(frames.size());
     for (auto& [id, pieces] : writes) {
         Box& box = boxes_.at(id);
@@ -212,9 +212,7 @@ void BoxStore::finishBatches()
             if (options_.syncEvery.count() == 0) box.journal->setDurableBatch(durableBatch_);
         }
         if (copy_.send) {
-            const std::function<void()> onDisk = std::move(finished.onDisk);
             copy_.awaiting.push_back(std::move(finished));
-            if (onDisk) onDisk();
             finishCopied();
             continue;
         }

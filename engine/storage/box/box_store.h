@@ -93,8 +93,7 @@ public:
 
     // Appends a batch; `done` runs when it and every batch before it are durable, or have failed.
     // REQUIRES: frames is not empty, n of each follows lastAppended, batchesInFlight() < max.
-    // `onDisk`, with a second copy: runs before `done`, as soon as the disk here has them.
-    Status append(std::vector<BoxFrame> frames, File::Done done, std::function<void()> onDisk = {});
+    Status append(std::vector<BoxFrame> frames, File::Done done);
     // The sealed frame, never compressed, from memory or disk. REQUIRES: core().find() knows it.
     Result<SharedBytes> read(const FrameEntry& frame);
     // The frames of the newest whole batch that open() found, and of the newest with records.
@@ -129,7 +128,6 @@ private:
         std::size_t missing = 0;
         File::Done done;
         Status status;
-        std::function<void()> onDisk = {};
     };
     struct SecondCopy {
         Send send;

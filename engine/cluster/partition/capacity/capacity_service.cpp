@@ -162,12 +162,6 @@ private:
 
     MachineSizer::Wish wish(const JobDemand::Totals& totals)
     {
-        if (port_.view.rules().engineManagesNodes) {
-            const std::uint32_t shards = port_.view.describe(0).shards;
-            if (shards == 0 || state().requested <= shards) return {state().requested};
-            return {shards,
-                    "more nodes are wanted than there are shards: add shards with `ctl reshard`"};
-        }
         const Nanos now = port_.view.now();
         if (totals.operators > kOperatorShareForGuests * totals.load)
             guestsUsefulUntil_ = now + kGuestsStayUseful;

@@ -26,11 +26,9 @@ void JobDemand::heard(std::uint32_t partition, const PartitionDemand& demand)
     const PartitionSnapshot row = view_.describe(partition);
     const bool isSteady = row.state == PartitionState::kRunning
                           && !isWarmingUp(view_.partitions()[partition].summary);
-    // More machines take over only the operators of an undivided job. The CPU time of starting,
-    // restoring and catching up is not demand.
-    if (!view_.rules().engineManagesNodes && isSteady)
-        known.rest = std::max(0.0, nodesOfLoad(row.load) - demand.arrived);
-    known.wasSteady = known.wasSteady || isSteady || view_.rules().engineManagesNodes;
+    // The CPU time of starting, restoring and catching up is not demand.
+    if (isSteady) known.rest = std::max(0.0, nodesOfLoad(row.load) - demand.arrived);
+    known.wasSteady = known.wasSteady || isSteady;
     if (demand.measured && known.wasSteady) known.measuredAt = view_.now();
     // A new worker reports no load until it knows the cost of a record.
     if (!demand.measured && demand.offered < known.demand.offered) return;

@@ -1,7 +1,6 @@
 #include "engine/cluster/partition/capacity/machine_sizer.h"
 
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/cluster/partition/coordinator/undivided_rules.h"
 
 namespace foreshard {
 namespace {
@@ -48,11 +47,6 @@ MachineSizer::Steps MachineSizer::tick(Instant now, const Wish& wish,
 
 bool MachineSizer::isCordoned(const Host& host) const
 {
-    if (view_.rules().engineManagesNodes) {
-        const std::vector<NodeSnapshot>& nodes = view_.partitions().front().summary.nodes;
-        const auto node = std::ranges::find(nodes, host.machine.node, &NodeSnapshot::id);
-        return node != nodes.end() && node->cordoned;
-    }
     return std::ranges::count(view_.table().cordoned, host.machine.name) > 0;
 }
 
@@ -65,7 +59,6 @@ bool MachineSizer::isLive(const Host& host) const
 
 bool MachineSizer::hasWork(const Host& host) const
 {
-    if (view_.rules().engineManagesNodes) return servesUndivided(view_, host);
     if (view_.others.used.contains(host.machine.name)) return true;
     return std::ranges::any_of(view_.table().rows, [&name = host.machine.name](const auto& row) {
         return row.owner == name || row.target == name || row.guest(name) != nullptr;
@@ -74,10 +67,6 @@ bool MachineSizer::hasWork(const Host& host) const
 
 bool MachineSizer::isFilled(const Host& host) const
 {
-    if (view_.rules().engineManagesNodes) {
-        const NodeSnapshot* const node = view_.guestNode(0, host.machine.node);
-        return isRunning(host) && node != nullptr && node->shards > 0;
-    }
     const std::string& name = host.machine.name;
     const auto isArriving = [&](const PartitionAssignment& row) {
         return row.target == name

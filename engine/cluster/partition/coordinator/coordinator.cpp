@@ -19,8 +19,6 @@ constexpr Nanos kCoordinatorTick = 100ms;
 constexpr std::uint64_t kTicksPerSnapshot = 2;
 constexpr Nanos kSnapshotPeriodMax = 600ms;  // a console takes a longer silence for a failure
 constexpr Nanos kCommitWaitMax = 5s;
-constexpr std::uint32_t kExitsBeforeResigning = 4;
-constexpr Nanos kResignAfter = 10s;
 constexpr Nanos kRefusalEventEvery = 10s;
 constexpr std::size_t kActorBytesMax = 256;
 constexpr std::size_t kEventBytesMax = 1000;
@@ -52,7 +50,7 @@ OtherJobs sharesOf(const CoordinatorView& view, const PartitionTable& draft)
 
 Result<PartitionTable> storedTable(const ControlOptions& options, const Roster& roster)
 {
-    const std::uint32_t partitions = partitionCountOf(roster);
+    const std::uint32_t partitions = roster.partitions;
     FS_TRY(PartitionTable table, storedPartitionTable(options.member->state()));
     if (table.rows.empty()) table.balance = options.balance;
     if (std::exchange(table.generation, roster.generation) != roster.generation) {
@@ -89,9 +87,7 @@ std::string actorOf(const Command& command, const std::optional<PeerKey>& peer,
 // A machine that has just started therefore gives the others a moment to report their copies.
 bool awaitsLogEnds(const CoordinatorView& view, const CoordinatorView::Host& host)
 {
-    if (host.report.term != 0 || view.now() >= CoordinatorView::kLostAfter
-        || view.rules().followsLeader)
-        return false;
+    if (host.report.term != 0 || view.now() >= CoordinatorView::kLostAfter) return false;
     const auto isInherited = [&host](const PartitionAssignment& row) {
         return row.owner == host.machine.name && row.epoch > Epoch{1};
     };
@@ -220,7 +216,6 @@ void Coordinator::tick()
     for (const auto& service : services_.all)
         if (view_.isComplete()) service->tick();
     decide();
-    if (shouldResign()) keeper_.handOver();
     const Nanos period =
         std::min(view_.stretch(kTicksPerSnapshot * kCoordinatorTick), kSnapshotPeriodMax);
     if (++ticks_ * kCoordinatorTick < period || !hasStatus()) return;
@@ -243,14 +238,6 @@ bool Coordinator::hasStatus() const
 {
     return view_.isComplete()
            && std::ranges::all_of(services_.all, [](const auto& one) { return one->hasStatus(); });
-}
-
-// An undivided job moves with the leadership, and another edge may be able to run it.
-bool Coordinator::shouldResign() const
-{
-    return view_.rules().followsLeader && view_.now() > kResignAfter
-           && view_.partitions().front().worker.failures >= kExitsBeforeResigning
-           && view_.workerState(0) == PartitionState::kFailing;
 }
 
 void Coordinator::commit(const std::function<void()>& then)
@@ -354,11 +341,7 @@ Status Coordinator::authorize(const std::string& from, Command& command)
         return Error{Errc::kReadOnly, skewText({.client = command.protocol})};
     const std::string text = auditText(command);
     if (text.empty()) return {};
-    // The engine of an undivided cluster lists and logs its commands itself.
-    if (view_.rules().engineManagesNodes)
-        audit_.record(text, command.actor, env_.strand.wallNow());
-    else
-        audit(text, command.actor);
+    audit(text, command.actor);
     return {};
 }
 
@@ -382,21 +365,12 @@ Status Coordinator::dispatch(const std::string& from, const Command& command)
         if (asksStatus) return {};  // clients ask again
         return errorOf(ErrorReason::kLeaderStarting);
     }
-    // ClusterDriver would compare the version with a shard map. The clients of an undivided cluster
-    // see the version of the partition's map, and the others that of the table.
+    // ClusterDriver would compare the version with a shard map, but clients see that of the table.
     Command unversioned = command;
-    if (view_.rules().engineManagesNodes || command.expectVersion == view_.table().version)
-        unversioned.expectVersion = 0;
+    if (command.expectVersion == view_.table().version) unversioned.expectVersion = 0;
     for (const auto& service : services_.all) {
-        FS_TRY(const bool taken,
-               service->take(from, view_.rules().engineManagesNodes ? unversioned : command));
+        FS_TRY(const bool taken, service->take(from, command));
         if (taken) return {};
-    }
-    if (view_.rules().engineManagesNodes) {
-        if (machines_.take(from, unversioned)) return {};
-        Command forEngine = command;
-        if (!relayed) forEngine.partition = 0;
-        return clients_.toWorker(from, std::move(forEngine));
     }
     if (relayed && !std::holds_alternative<StopCommand>(body))
         return clients_.toWorker(from, command);

@@ -58,7 +58,6 @@ private:
     void tick();
     void decide();
     bool hasStatus() const;
-    bool shouldResign() const;
     void commit(const std::function<void()>& then = {});
     void sendTable(const CoordinatorView::Host& host);
     void fromAgent(const std::string& machine, const SharedBytes& bytes);

@@ -1,6 +1,5 @@
 #include "engine/cluster/partition/coordinator/coordinator_core.h"
 
-#include "engine/cluster/partition/coordinator/undivided_rules.h"
 #include "engine/common/base/error_catalog.h"
 #include "engine/common/base/overloaded.h"
 #include "engine/common/model/scaling/release_command.h"
@@ -72,11 +71,6 @@ CoordinatorCore::Fitness CoordinatorCore::fitness(const std::string& machine) co
 
 void CoordinatorCore::decide(bool preparesGeneration)
 {
-    if (view_.rules().followsLeader) {
-        if (!isCommitted()) return;
-        overtakeEpochs();
-        return placeUndivided(view_, draft_.rows.front());
-    }
     // The view describes the committed table, so the rules wait until the draft has caught up.
     if (!view_.isComplete() || !view_.hearsQuorum() || !isCommitted()) return;
     if (wait_.continues(view_, events_)) return;
@@ -114,7 +108,7 @@ void CoordinatorCore::forgetAbsentMachines()
 void CoordinatorCore::overtakeEpochs()
 {
     for (const auto& [name, host] : view_.hosts()) {
-        if (!host.machine.is(view_.rules().ownerRole)) continue;
+        if (!host.machine.is(MachineRole::kNode)) continue;
         for (const WorkerReport& worker : host.report.workers) {
             const Epoch used = std::max(worker.epoch, worker.fencedBy);
             if (worker.partition >= draft_.rows.size() || used > kPlausibleEpochMax) continue;
@@ -353,7 +347,6 @@ std::optional<CoordinatorCore::Change> CoordinatorCore::takeChange()
 
 bool CoordinatorCore::isDrained(const std::string& machine) const
 {
-    if (view_.rules().followsLeader) return mayLeaveUndivided(view_, guests_, machine);
     const auto uses = [&machine](const PartitionAssignment& row) {
         return row.owner == machine || row.guest(machine) != nullptr;
     };

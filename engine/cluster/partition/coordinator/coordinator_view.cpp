@@ -65,7 +65,6 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
 {
     now_ += ran;
     slowdown_ = slowdowns.ofAll;
-    rules_ = rulesOf(roster);
     std::erase_if(hosts_, [&roster](const auto& one) {
         return machineWithKey(roster, one.second.machine.key) == nullptr;
     });
@@ -78,7 +77,6 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
         const Nanos quiet = (hello == seen.end() ? -1 : hello->lastHeardMs) * 1ms;
         const Slowdown slowdown = slowdowns.of(machine.name);
         const Nanos lostAfter = slowdown.stretch(kLostAfter);
-        one.isSilent = quiet > slowdown.stretch(kNodeSilence);
         // A new leader has counted its predecessor's silence during the election. A longer silence
         // may have been this machine's own.
         const bool wasLostInElection = one.state == NodeState::kStarting
@@ -97,7 +95,7 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
     for (const PartitionAssignment& row : table_.rows) {
         Partition& partition = partitions_[row.partition];
         if (isLost(row.owner)) markStopped(partition.summary);
-        if (isLost(row.owner) && !rules_.followsLeader) suspect(row.owner, 0ns);
+        if (isLost(row.owner)) suspect(row.owner, 0ns);
         if (describe(row.partition).state != PartitionState::kFailing) {
             partition.failingSince.reset();
             continue;
@@ -111,8 +109,7 @@ void CoordinatorView::tick(Nanos ran, const Roster& roster,
 void CoordinatorView::setState(Host& host, NodeState state)
 {
     const NodeState before = std::exchange(host.state, state);
-    // The engine of an undivided cluster reports on its nodes itself.
-    if (before == state || host.report.ended || rules_.engineManagesNodes) return;
+    if (before == state || host.report.ended) return;
     const std::string name = "machine " + host.machine.name;
     if (state == NodeState::kDead)
         events_.push_back(
@@ -139,8 +136,6 @@ bool CoordinatorView::heard(const std::string& machine, AgentReport report)
     }
     for (WorkerReport& worker : report.workers)
         takeWorker(machine, worker);
-    // Only an edge has copies of an undivided cluster's log.
-    if (rules_.followsLeader && !one.machine.is(rules_.ownerRole)) report.losses = {};
     takeLosses(one, report.losses);
     one.report = std::move(report);
     if (one.report.ended) {
@@ -197,10 +192,6 @@ void CoordinatorView::takeSummary(std::uint32_t id, ClusterSnapshot summary)
     if (std::exchange(partition.replaced, false)) {
         addCounters(retired_, partition.summary);
         partition.lastEvent = 0;
-    }
-    if (rules_.engineManagesNodes) {
-        summary.events.clear();
-        partition.assignedAt.reset();
     }
     for (const EventSnapshot& event : std::exchange(summary.events, {})) {
         if (event.seq <= partition.lastEvent) continue;

@@ -3,7 +3,7 @@
 // reachable, and how each partition's worker is doing. A new leader rebuilds the view within one
 // round of reports. Pure. Its clock stands still while the coordinator is paused, so that such a
 // pause is not mistaken for the failure of other machines.
-#include "engine/cluster/membership/cluster_rules.h"
+#include "engine/common/model/cluster.h"
 #include "engine/cluster/membership/slowdown.h"
 #include "engine/cluster/partition/coordinator/job_loads.h"
 #include "engine/common/model/cluster.h"
@@ -17,8 +17,6 @@ namespace foreshard {
 class CoordinatorView {
 public:
     static constexpr Nanos kLostAfter = 1s;
-    // After this time, an undivided cluster restores the shards of a node elsewhere.
-    static constexpr Nanos kNodeSilence = 800ms;
     // For a machine that was never heard, or that sends but does not receive.
     static constexpr Nanos kGivenUpAfter = 5s;
 
@@ -29,7 +27,6 @@ public:
         Nanos heard{0};  // when the agent last confirmed the current table
         Nanos removingUntil{0};
         Nanos suspectUntil{0};  // the machine or one of its workers failed recently
-        bool isSilent = false;  // was heard, and then not for kNodeSilence
     };
     struct Partition {
         WorkerReport worker;
@@ -69,7 +66,6 @@ public:
     bool isComplete() const;
     // False: the coordinator itself is probably cut off.
     bool hearsQuorum() const { return hearsQuorum_; }
-    const ClusterRules& rules() const { return rules_; }
     const std::string& leader() const { return leader_; }
     // Autoscaling lends machines to overloaded partitions, as the balance mode `auto` does.
     bool lends() const { return lends_; }
@@ -96,7 +92,6 @@ private:
     Nanos now_{0};
     Slowdown slowdown_;
     bool hearsQuorum_ = false;
-    ClusterRules rules_;
     bool lends_ = false;
     std::string leader_;
     std::map<std::string, Host> hosts_;

@@ -110,9 +110,10 @@ void PartitionMachine::Parts::followLeadership()
     if (machineWithKey(keeper->roster(), options.self.key) == nullptr) return;
     // The host has yet to call beginGeneration().
     if (keeper->roster().generation != options.roster.generation) return;
-    if (awaitsConversion(keeper->roster())
-        || (options.mayCoordinate && !options.mayCoordinate(*keeper))) {
+    // After the conversion of an undivided cluster, the host has yet to restart.
+    if (awaitsConversion(keeper->roster()) || isUndivided(options.roster)) {
         if (!audit) audit.emplace(*control.member);
+        if (options.convert) options.convert(*keeper);
         return;
     }
     audit.reset();

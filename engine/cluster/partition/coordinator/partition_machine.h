@@ -38,8 +38,8 @@ public:
         std::function<void(const std::string&, const SharedBytes&)> onClientMessage = {};
         // For RosterKeeper::NodeRules; empty: no machine is.
         std::function<bool(const Machine&)> isProvisioned = {};
-        // Asked again and again while this machine leads without a coordinator; empty: it may.
-        std::function<bool(RosterKeeper&)> mayCoordinate = {};
+        // Called again and again while this machine leads a cluster that awaits its conversion.
+        std::function<void(RosterKeeper&)> convert = {};
         // For the jobs that statements have created. See CoordinatorScope and Coordinator::drain().
         std::function<Result<bool>(const std::string& client, const Command&)> divert = {};
         std::function<bool(const Machine&)> drainOtherJobs = {};

@@ -49,11 +49,7 @@ void ServiceRouter::take(const std::string& sender, const SharedBytes& bytes)
     auto* const routed = message.ok() ? std::get_if<Routed>(&message->body) : nullptr;
     const Machine* const machine = machineNamed(door_.roster(), sender);
     if (routed == nullptr || machine == nullptr) return;
-    // In an undivided cluster, a machine without the role edge only runs a node.
-    const bool mayWork =
-        machine->is(MachineRole::kEdge)
-        || (machine->is(MachineRole::kNode)
-            && (machine->is(rulesOf(door_.roster()).ownerRole) || routed->service == kNodeService));
+    const bool mayWork = machine->is(MachineRole::kNode);
     const bool mayBe =
         routed->from.partition != kNoPartition
             ? mayWork

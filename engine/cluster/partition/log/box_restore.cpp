@@ -16,8 +16,6 @@ constexpr std::size_t kChunkBytes = 32U << 20U;
 constexpr std::size_t kSegmentBytes = 64U << 20U;
 // A new owner rebuilds this many of the newest records even if checkpoints cover them.
 constexpr Offset kGaplessRecords = 5'000;
-constexpr Offset kGaplessRecordsOfHistory = 250'000;
-constexpr std::uint64_t kRestoredHistoryBytes = 64U << 20U;
 
 // Lets BoxStore open and read boxes, which posts and sends nothing.
 class Offline final : public Strand, public Network {
@@ -128,14 +126,6 @@ BoxRestore::BoxRestore(const RestoreContext& context, const Summary& summary,
     if (context.copy == RestoreDepth::kPosition) wanted_ = summary.end.frames;
     start_ = summary.startFor(wanted_);
     if (start_ == nullptr) start_ = &summary.marks.front();
-    if (context.options.keepsHistory && context.copy != RestoreDepth::kRecovery
-        && context.copy != RestoreDepth::kPosition) {
-        while (start_ != &summary.marks.front()
-               && summary.end.bytes - std::prev(start_)->bytes <= kRestoredHistoryBytes)
-            --start_;
-        if (summary.end.bytes - start_->bytes <= kRestoredHistoryBytes)
-            historyAfter_ = start_->batch;
-    }
     seek(*start_);
 }
 
@@ -191,7 +181,7 @@ Result<bool> BoxRestore::reuse(std::uint64_t agreed)
 bool BoxRestore::isWanted(const LoggedBatch& batch) const
 {
     if (written_ > 0 || !chunk_.empty()) return batch.number() > written_;
-    return batch.number() > historyAfter_ || batch.number() + kBatchesKept > summary_.end.batch
+    return batch.number() + kBatchesKept > summary_.end.batch
            || anyAbove(batch, batch.headers.size(), wanted_);
 }
 
@@ -203,10 +193,9 @@ bool BoxRestore::rebuilds(const LoggedBatch& batch) const
     if (context_.copy == RestoreDepth::kLogged || later > context_.options.rereadRecordsMax)
         return !batch.cut.empty() && anyAbove(batch, batch.cutFrames(), floors_.restored);
     const bool isForReaders = context_.copy && context_.copy != RestoreDepth::kBoxes;
-    const Offset gapless =
-        context_.options.keepsHistory ? kGaplessRecordsOfHistory : kGaplessRecords;
     return !batch.cut.empty()
-           && (isForReaders || later < gapless || anyAbove(batch, batch.cutFrames(), wanted_));
+           && (isForReaders || later < kGaplessRecords
+               || anyAbove(batch, batch.cutFrames(), wanted_));
 }
 
 Status BoxRestore::readChunk()

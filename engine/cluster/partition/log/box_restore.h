@@ -52,7 +52,6 @@ private:
     const Summary& summary_;
     Floors floors_;
     FrameNumbers wanted_;
-    std::uint64_t historyAfter_ = UINT64_MAX;  // every later batch is wanted
     const Mark* start_;                        // null: the log lacks required frames
     FencedLog reader_;
     Mark read_;

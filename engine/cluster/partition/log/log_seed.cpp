@@ -67,13 +67,27 @@ Status LogSeed::begin(const LogStart& start, std::uint64_t owner)
     return Error{Errc::kInvalid, "its log already exists: repeat the command"};
 }
 
-Status LogSeed::resume(const LogStart& start, std::uint64_t owner)
+Status LogSeed::readAll()
 {
-    FS_TRY_STATUS(log_->create());
     FS_TRY(const LogExtent extent, log_->extent());
     FS_TRY(const Cursor anchor, FencedLog::findAnchor(*log_, extent));
     writer_ = FencedLog(anchor);
-    FS_TRY_STATUS(readUntil(extent.end));
+    return readUntil(extent.end);
+}
+
+Result<bool> LogSeed::extend(const Cursor& stopped, std::uint64_t owner)
+{
+    FS_TRY_STATUS(readAll());
+    if (summary_.control.empty()) return false;
+    FS_TRY_STATUS(claimAfter({}, owner | 1U, writer_.cursor().epoch));
+    const auto known = std::ranges::find(summary_.owners, stopped.owner, &Ownership::owner);
+    return known != summary_.owners.end() && known->lastBatch == summary_.end.batch;
+}
+
+Status LogSeed::resume(const LogStart& start, std::uint64_t owner)
+{
+    FS_TRY_STATUS(log_->create());
+    FS_TRY_STATUS(readAll());
     if (writer_.cursor().epoch > 0) return fenced(writer_.cursor().epoch);
     return claimAfter(start, owner | 1U, 0);
 }

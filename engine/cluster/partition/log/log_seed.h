@@ -22,6 +22,9 @@ public:
     // In place of begin(), for a log that another machine may have begun with the same batches.
     // Claims with epoch 0, and so can displace no worker. kStale: a worker has claimed the log.
     Status resume(const LogStart& start, std::uint64_t owner);
+    // In place of begin(), to add batches to a log whose worker has stopped. `stopped` is that
+    // worker's claim. False: another worker has continued the stream, so nothing may be added.
+    Result<bool> extend(const Cursor& stopped, std::uint64_t owner);
     // The newest batch that the log had then, or that was added.
     std::uint64_t lastBatch() const { return summary_.end.batch + entry_.batches.size(); }
     const Cursor& claim() const { return claim_; }
@@ -32,6 +35,7 @@ public:
     Status flush();
 
 private:
+    Status readAll();
     Status readUntil(std::uint64_t end);
     Status claimAfter(const LogStart& start, std::uint64_t owner, std::uint64_t epoch);
 

@@ -229,15 +229,6 @@ std::uint64_t PartitionLog::fencedBy() const
     return std::max(parts_->restore.cursor().epoch, parts_->writer->newestEpoch());
 }
 
-Result<bool> hasNewestClaim(Disk& disk, BrokerLogs& logs, std::uint32_t partition,
-                            const DataDirectory& data)
-{
-    const Result<partition_log::Cursor> end = partition_log::endOfLog(logs, partition);
-    if (!end.ok() && end.error().code == Errc::kNotFound) return true;
-    if (!end.ok()) return end.error();
-    return end->epoch == 0 || end->owner == partition_log::readClaim(disk, data).cursor.owner;
-}
-
 Status copyPartition(Disk& disk, Random& random, BrokerLogs& logs,
                      const PartitionLogOptions& options, RestoreDepth depth, std::uint64_t knownEnd)
 {

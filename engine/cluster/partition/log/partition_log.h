@@ -46,11 +46,6 @@ struct PartitionLogOptions {
     std::function<std::uint32_t()> replicas;  // of the log in the broker; empty or 0: unknown
     // A copy ends with this batch, at which the job has a savepoint.
     std::optional<std::uint64_t> lastBatch;
-    // Of an undivided job: the log keeps all history that the broker has room for unless retention
-    // is set, and a new owner restores the newest part of it.
-    bool keepsHistory = false;
-    // --ack local: a restore appends the batches that only this directory's buffer boxes have.
-    bool keepsUnlogged = false;
     // A copy reads only this many of the newest records from the source, unless recovery needs
     // more.
     Offset rereadRecordsMax = UINT64_MAX;
@@ -100,10 +95,6 @@ private:
     struct Parts;
     std::unique_ptr<Parts> parts_;
 };
-
-// Whether the directory's worker has claimed the log last, or no worker has claimed it yet. Blocks.
-Result<bool> hasNewestClaim(Disk& disk, BrokerLogs& logs, std::uint32_t partition,
-                            const DataDirectory& data);
 
 enum class RestoreDepth : std::uint8_t {
     kRecovery,  // what a new owner would restore

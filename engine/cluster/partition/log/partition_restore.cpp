@@ -1,7 +1,6 @@
 #include "engine/cluster/partition/log/partition_restore.h"
 
 #include "engine/cluster/partition/log/tail_records.h"
-#include "engine/cluster/partition/log/unlogged_batches.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/base/mutant.h"
 #include "engine/common/env/repository.h"
@@ -10,7 +9,6 @@
 #include "engine/connectors/source/files/source_file.h"
 #include "engine/storage/box/box_segments.h"
 #include "engine/storage/checkpoint/checkpoint_object.h"
-#include "engine/storage/control_log/savepoints.h"
 
 #include <algorithm>
 
@@ -296,43 +294,6 @@ Status PartitionRestore::appendEntry(BytesView entry)
     return {};
 }
 
-// Possible only while no other directory has continued the stream.
-Status PartitionRestore::appendUnlogged()
-{
-    constexpr std::size_t kEntryBytes = 2U << 20U;
-    const auto known =
-        std::ranges::find(summary_.owners, localClaim().cursor.owner, &Ownership::owner);
-    if (unlogged_.empty() && known != summary_.owners.end()) {
-        FS_TRY(std::vector<LoggedBatch> batches, readUnloggedBatches(context_, known->lastBatch));
-        if (batches.empty()) return {};
-        if (known->lastBatch != summary_.end.batch) {
-            if (const LogSink& log = context_.options.log)
-                log(LogLevel::kWarning,
-                    "dropping " + std::to_string(batches.size())
-                        + " batches that only this machine has: another leader has continued "
-                          "without them: their records are lost unless the source resends them");
-            return {};
-        }
-        // After a crash, the next restore then appends the rest.
-        FS_TRY_STATUS(noteClaim(context_.disk, context_.data, cursor(), localClaim().startMs));
-        for (auto batch = batches.begin(); batch != batches.end();) {
-            Entry entry;
-            for (std::size_t bytes = 0; batch != batches.end() && bytes < kEntryBytes; ++batch)
-                bytes += sizeOf(entry.batches.emplace_back(std::move(*batch)).frames);
-            FS_TRY(unlogged_.emplace_back(), encodeLogEntry(entry));
-        }
-        unloggedAt_ = cursor().entry;
-    }
-    while (!unlogged_.empty()) {
-        // A failed append may have arrived all the same.
-        if (cursor().entry == unloggedAt_) FS_TRY_STATUS(appendEntry(unlogged_.front()));
-        FS_TRY_STATUS(readToEnd());
-        unlogged_.pop_front();
-        unloggedAt_ = cursor().entry;
-    }
-    return copyEntries();
-}
-
 // Only this machine runs workers of this epoch, so their entries are all in the local copy. Those
 // of earlier epochs are accounted for once a worker has checked the sinks and committed a batch.
 void PartitionRestore::compareWith(const LocalClaim& local)
@@ -395,14 +356,7 @@ Status PartitionRestore::writeControlLog() const
     const std::string directory = context_.data.controlLog();
     FS_TRY_STATUS(removeFiles(context_.disk, directory));
     if (summary_.control.empty()) return {};
-    Pieces entries{summary_.control};
-    // The backup of an undivided job may continue as a run, which would never end the savepoint.
-    if (context_.options.lastBatch && context_.options.keepsHistory) {
-        FS_TRY(const ControlState state, controlStateOf(summary_.control));
-        entries.emplace_back(encodeControlEntry(
-            {state.index + 1, 1, summary_.marks.back().wallMs, BlobWritten{kJobSavepointKey, {}}}));
-    }
-    return writeSegment(context_, directory, 1, entries);
+    return writeSegment(context_, directory, 1, Pieces{summary_.control});
 }
 
 Status PartitionRestore::writeSourceFiles() const
@@ -432,8 +386,6 @@ Status PartitionRestore::advance()
     if (const auto last = context_.options.lastBatch; last && !boxes_)
         FS_TRY_STATUS(rewindTo(*last));
     if (!context_.copy) FS_TRY_STATUS(claim());
-    if (!boxes_ && !context_.copy && context_.options.keepsUnlogged)
-        FS_TRY_STATUS(appendUnlogged());
     if (!boxes_ && !context_.copy) FS_TRY_STATUS(reinstateRepaired());
     if (!boxes_) FS_TRY_STATUS(prepareBoxes());
     FS_TRY_STATUS(boxes_->run());
@@ -460,7 +412,6 @@ Status PartitionRestore::run(std::uint64_t knownEnd)
     if (!status.ok() && status.error().code == Errc::kUnavailable) return status;
     boxes_.reset();
     extent_.reset();
-    unlogged_.clear();
     if (!status.ok() && status.error().code == Errc::kNotFound && !context_.copy
         && !context_.log.extent().ok())
         return lostMessages("the log does not exist");

@@ -45,7 +45,6 @@ private:
     Result<Bytes> reinstatements();
     Status reinstateRepaired();
     Status appendEntry(BytesView entry);
-    Status appendUnlogged();
     Status prepareBoxes();
     Status writeControlLog() const;
     Status writeSourceFiles() const;
@@ -69,8 +68,6 @@ private:
     bool lacksStart_ = false;
     Bytes reinstatement_;             // a log entry
     std::uint64_t reinstatedAt_ = 0;  // its number
-    std::deque<Bytes> unlogged_;      // entries that are still to be appended
-    std::uint64_t unloggedAt_ = 0;    // the number of the first
     std::unique_ptr<BoxRestore> boxes_;
 };
 

@@ -23,8 +23,7 @@ constexpr WallMillis kSnapshotMs = 600'000;
 // 0: no limit.
 std::uint64_t historyBytesOf(const PartitionLogOptions& options)
 {
-    const bool isSet =
-        options.retainBytes > 0 || options.retainAge.count() > 0 || options.keepsHistory;
+    const bool isSet = options.retainBytes > 0 || options.retainAge.count() > 0;
     const std::uint64_t wanted = isSet ? options.retainBytes : kDefaultHistoryBytes;
     const std::uint64_t allowed = options.budget->historyBytes;
     return wanted == 0 || allowed == 0 ? std::max(wanted, allowed) : std::min(wanted, allowed);

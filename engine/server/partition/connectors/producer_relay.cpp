@@ -88,7 +88,7 @@ Result<std::unique_ptr<ProducerRelay>> ProducerRelay::open(const MachineOptions&
     const std::optional<std::string> endpoint = producerEndpointOf(words);
     if (!endpoint) return std::unique_ptr<ProducerRelay>();
     auto relay =
-        std::make_unique<ProducerRelay>(machine, partitionCountOf(here.roster), wires, services);
+        std::make_unique<ProducerRelay>(machine, here.roster.partitions, wires, services);
     FS_TRY_STATUS(relay->start(*endpoint));
     return relay;
 }

@@ -11,8 +11,6 @@
 #include "engine/common/wire/senders.h"
 #include "engine/job/directory/sink_check.h"
 #include "engine/server/machine/child_priority.h"
-#include "engine/server/machine/outage_watch.h"
-#include "engine/server/machine/take_over.h"
 #include "engine/server/partition/connectors/job_change_steps.h"
 #include "engine/server/partition/connectors/producer_relay.h"
 #include "engine/server/partition/connectors/remote_sink.h"
@@ -24,8 +22,6 @@
 #include "engine/server/partition/savepoint_service.h"
 #include "engine/server/partition/sink_rewrite.h"
 #include "engine/server/partition/storage_bounds.h"
-#include "engine/server/partition/undivided/cluster_news.h"
-#include "engine/server/partition/undivided/local_log.h"
 #include "engine/server/partition/view_service.h"
 #include "engine/server/partition/worker/worker_advice.h"
 #include "engine/server/partition/worker/worker_forecasts.h"
@@ -35,15 +31,12 @@
 #include "engine/server/partition/worker/worker_start.h"
 
 #include <sys/socket.h>
-#include <thread>
 #include <unistd.h>
 
 namespace foreshard {
 namespace {
 
 constexpr std::size_t kParserThreadsMax = 4;
-constexpr Nanos kPredecessorExitsWithin = 2s;
-constexpr Nanos kGuestsStartWithin = 3s;
 constexpr Nanos kIdleSummaryEvery = 1s;
 
 // Diverts what the engine sends to its clients.
@@ -68,7 +61,7 @@ private:
     WorkerOutbox& outbox_;
 };
 
-WorkerServices makeWorkerServices(const WorkerPort& port, WorkerNodes& nodes)
+WorkerServices makeWorkerServices(const WorkerPort& port)
 {
     WorkerServices services;
     services.push_back(makeDetailService(port));
@@ -80,21 +73,21 @@ WorkerServices makeWorkerServices(const WorkerPort& port, WorkerNodes& nodes)
     services.push_back(std::make_unique<SavepointService>(port));
     if (!port.machine.job.empty() && port.here.roster.change.step != GenerationStep::kBuilding)
         services.push_back(makeDefinedPolicyService(port));
-    if (rulesOf(port.here.roster).engineManagesNodes)
-        services.push_back(makeClusterNewsService(port, nodes));
     return services;
 }
 
-// Control gives up a stop that gets no further, but the edge keeps appending to the partition log.
-// The machine kills a worker that takes too long.
-[[noreturn]] void finishCopy(EngineHost& engine)
-{
-    constexpr Nanos kCalmLasts = 2s;
-    const auto hasProblem = [&engine] { return !engine.snapshot().source.problem.empty(); };
-    while (waitUntil(kCalmLasts, hasProblem))
-        std::this_thread::sleep_for(100ms);
-    ::_exit(0);
-}
+// What a worker has only once it owns its partition.
+struct OwnerParts {
+    PartitionHooks hooks;
+    std::shared_ptr<BrokerLogs> logs;
+    WorkerServices services;
+};
+
+// The stream times of the whole cluster. Any thread.
+struct SharedTableTimes {
+    std::mutex mutex;
+    std::vector<TableTime> tables;
+};
 
 class PartitionWorker {
 public:
@@ -112,8 +105,7 @@ public:
         while (!engine.waitUntilOver(1h)) {
         }
         if (const Status outcome = engine.outcome(); !outcome.ok()) {
-            if (stopAsked_ && rules_.followsLeader && here_.roster.localAck) finishCopy(engine);
-            if (owner_.logs) losses_.storeSinkMarker(*owner_.logs);
+            losses_.storeSinkMarker(*owner_.logs);
             fail(outcome.error());
         }
         // An engine that has reached the end of its input still answers.
@@ -142,7 +134,7 @@ private:
     Status start()
     {
         disk_.keepPrivate(machine_.folder.path);
-        FS_TRY_STATUS(rules_.nodesHaveSettings ? openWithSettings() : openWithoutSettings());
+        FS_TRY_STATUS(open());
         return start_.run(
             {std::bind_front(&WorkerNodes::assign, &node_->links()),
              std::bind_front(&PartitionWorker::execute, this),
@@ -157,10 +149,9 @@ private:
             case WorkerStep::kFollow:
                 return restore_.follow(options_);
             case WorkerStep::kBind:
-                return rules_.nodesHaveSettings ? Status{} : readSettingsAsOwner();
+                return {};
             case WorkerStep::kRestore:
-                return options_.edge.logs ? restore_.claim(options_, start_.state().epoch())
-                                          : owner_.localLog.claim(disk_, folder());
+                return restore_.claim(options_, start_.state().epoch());
             case WorkerStep::kAttach:
                 return attach();
             case WorkerStep::kFencePredecessor: {
@@ -179,36 +170,12 @@ private:
         return startEngine();
     }
 
-    Status openWithSettings()
+    Status open()
     {
         FS_TRY(options_, engineOptions());
         if (options_.edge.latencyBudget > 0ns) avoidWakeUpPreemption();
         FS_TRY_STATUS(bindFolder(options_));
         return openNode(options_);
-    }
-
-    Status openWithoutSettings()
-    {
-        EngineHostOptions guest;
-        guest.control.dataDirectory = machine_.folder.nodeData();
-        guest.control.log = machine_.log;
-        guest.security.keys = machine_.folder.keys().path;
-        FS_TRY_STATUS(disk_.createDirectories(guest.control.dataDirectory));
-        const std::string lock = DataDirectory(guest.control.dataDirectory).lock();
-        waitUntil(kPredecessorExitsWithin, [&] { return disk_.lock(lock).ok(); });
-        FS_TRY(owner_.lock, disk_.lock(lock));
-        if (here_.self.is(rules_.ownerRole))
-            FS_TRY_STATUS(bindClusterRepository(disk_, machine_.folder, here_.roster));
-        return openNode(guest);
-    }
-
-    Status readSettingsAsOwner()
-    {
-        owner_.hasMachineFolder = true;
-        FS_TRY(here_, machine_.folder.read());
-        if (rulesOf(here_.roster) != rules_) return Error{Errc::kStale, "the job has been divided"};
-        FS_TRY(options_, engineOptions());
-        return bindPartition(disk_, options_, here_.roster);
     }
 
     Status bindFolder(const EngineHostOptions& options)
@@ -220,32 +187,20 @@ private:
 
     Status openNode(const EngineHostOptions& options)
     {
-        std::shared_ptr<Repository> repository;
-        if (disk_.repository() != nullptr) {
-            FS_TRY(repository, losses_.openRepository(here_.roster));
-        }
+        FS_TRY(std::shared_ptr<Repository> repository, losses_.openRepository(here_.roster));
         FS_TRY(node_, WorkerNode::open(options, services_,
                                        {here_, machine_.folder.path, std::move(repository),
-                                        [this] {
-                                            if (rules_.nodesHaveSettings) start_.shardsArrived();
-                                        },
+                                        [this] { start_.shardsArrived(); },
                                         [this](const Error& error) { fail(error); }}));
         return {};
     }
 
     Status attach()
     {
-        // After a loss, a late node's disk may have the only checkpoints that are left.
-        const bool isLost = start_.state().hasAwaitedRepair();
-        if (rules_.engineManagesNodes)
-            waitUntil(isLost ? OutageWatch::kLateComers : kGuestsStartWithin,
-                      [&] { return node_->links().hasHeardGuests(isLost); });
         PartitionHooks& hooks = owner_.hooks;
-        PartitionLog* const log = restore_.log();
-        if (log != nullptr) FS_TRY_STATUS(losses_.addHooks(hooks, here_.roster));
+        FS_TRY_STATUS(losses_.addHooks(hooks));
         node_->addHooks(hooks);
         hooks.stream = outputStreamOf(here_.roster, partition_);
-        hooks.usesMachineFolder = rules_.usesMachineFolder;
         hooks.makeNetwork = [this] {
             return std::make_unique<RelayNetwork>(node_->links(), outbox_);
         };
@@ -258,9 +213,7 @@ private:
     // REQUIRES: attach().
     WorkerPort port()
     {
-        const auto isOwner = [this] {
-            return owner_.logs ? restore_.log()->isOwner(*owner_.logs) : Result<bool>(true);
-        };
+        const auto isOwner = [this] { return restore_.log()->isOwner(*owner_.logs); };
         return {machine_,       here_,           partition_,         services_,
                 node_->links(), node_->strand(), *owner_.hooks.disk, controlLog(),
                 claim(),        isOwner};
@@ -268,7 +221,7 @@ private:
 
     Status startEngine()
     {
-        owner_.services = makeWorkerServices(port(), node_->links());
+        owner_.services = makeWorkerServices(port());
         for (const auto& service : owner_.services)
             FS_TRY_STATUS(service->configure(options_));
         FS_TRY(std::unique_ptr<EngineHost> engine, EngineHost::start(std::move(options_)));
@@ -279,9 +232,8 @@ private:
         return {};
     }
 
-    // Without a broker there is no partition log.
-    ReplicatedLog& controlLog() { return owner_.logs ? restore_.log()->member() : owner_.localLog; }
-    Term claim() { return owner_.logs ? restore_.log()->claimNumber() : owner_.localLog.term(); }
+    ReplicatedLog& controlLog() { return restore_.log()->member(); }
+    Term claim() { return restore_.log()->claimNumber(); }
 
     void addPartitionShare(EdgeOptions& edge)
     {
@@ -300,18 +252,13 @@ private:
     {
         PartitionLog* const log = restore_.log();
         node_->complete(claim(), engine);
-        if (rules_.dividesJob) addPartitionShare(engine.edge);
-        if (log != nullptr) {
-            engine.edge.replica = log->replica();
-            engine.edge.batchBytes = restore_.watch().limitBatch(engine.edge.batchBytes);
-        }
+        addPartitionShare(engine.edge);
+        engine.edge.replica = log->replica();
+        engine.edge.batchBytes = restore_.watch().limitBatch(engine.edge.batchBytes);
         engine.control.member = &controlLog();
         const auto startLog = [&]() -> Status {
-            if (log == nullptr)
-                return owner_.localLog.start(control, folder(), engine.control.keepCheckpoints);
             FS_TRY_STATUS(log->start(control, [this](const Error& error) { fail(error); }));
-            if (rules_.dividesJob)
-                engine.control.failover = restore_.makeFailoverModel(engine, control.strand);
+            engine.control.failover = restore_.makeFailoverModel(engine, control.strand);
             return {};
         };
         FS_TRY_STATUS(EngineHost::runOn(control, startLog));
@@ -326,8 +273,7 @@ private:
             EngineHost* const engine = engine_;
             if (message->kind == WorkerMessage::Kind::kStop) {
                 if (engine == nullptr) break;
-                const bool holds = owner_.logs && restore_.log()->holdsBatches();
-                if (start_.state().exitsOnStop(holds, here_.roster.localAck)) break;
+                if (start_.state().exitsOnStop(restore_.log()->holdsBatches())) break;
                 CrashHandler::stopRestarting();
                 engine->stop();
                 stopAsked_ = true;
@@ -391,7 +337,7 @@ private:
             service->observe(status);
         ClusterSnapshot summary = summarizeWorker(status, node_->id());
         node_->meter().complete(summary);
-        if (owner_.logs) restore_.update(engine, status, summary.partitions.front());
+        restore_.update(engine, status, summary.partitions.front());
         return summary;
     }
 
@@ -400,23 +346,15 @@ private:
     {
         const PartitionLog* const log = restore_.log();
         const bool fenced = log != nullptr && error.code == Errc::kStale;
-        WorkerMessage failure{WorkerMessage::Kind::kFailure,
-                              std::to_string(fenced ? log->fencedBy() : 0), error.message};
-        if (!rules_.usesMachineFolder) failure.body = withPartitionAdvice(error, folder()).message;
-        if (owner_.hasMachineFolder && endsMachine(error, engine_ != nullptr)) {
-            failure.kind = WorkerMessage::Kind::kFatal;
-            failure.label = std::to_string(static_cast<int>(error.code));
-        } else if (owner_.hasMachineFolder && engine_ == nullptr) {
-            failure.body.insert(0, "the engine failed to start: ");
-        }
-        outbox_.sendNow(failure);
+        outbox_.sendNow({WorkerMessage::Kind::kFailure,
+                         std::to_string(fenced ? log->fencedBy() : 0),
+                         withPartitionAdvice(error, folder()).message});
         ::_exit(1);
     }
 
     const MachineOptions& machine_;
     std::uint32_t partition_;
     Membership here_;
-    const ClusterRules& rules_ = rulesOf(here_.roster);
     const std::string folder_ = partitionFolder(machine_.folder.path, here_.roster, partition_);
     WorkerOutbox outbox_{STDIN_FILENO};
     ServiceNetwork services_{[this](Routed routed) {
@@ -426,20 +364,10 @@ private:
     EngineHostOptions options_;  // until the engine starts
     PosixDisk disk_;             // has the repository without the local copies
     std::unique_ptr<WorkerNode> node_;
-    struct {
-        std::atomic<bool> hasMachineFolder{false};
-        std::shared_ptr<void> lock;  // of the node's folder, if the job is undivided
-        LocalLog localLog;
-        PartitionHooks hooks;
-        std::shared_ptr<BrokerLogs> logs;
-        WorkerServices services;
-    } owner_;
+    OwnerParts owner_;
     std::atomic<EngineHost*> engine_{nullptr};
     std::atomic<bool> stopAsked_{false};
-    struct {
-        std::mutex mutex;
-        std::vector<TableTime> tables;
-    } times_;
+    SharedTableTimes times_;
     StrandThread reporter_{"fs-report"};
     WorkerStart start_{here_.self.name, reporter_};
     Bytes lastLosses_;  // on reporter_
@@ -461,7 +389,7 @@ Status runWorker(const MachineOptions& options, std::uint32_t partition)
     nameThisThread("foreshard-p" + std::to_string(partition));
     FS_TRY(Membership here, options.folder.read());
     // The machine is about to switch to a new generation.
-    if (partition >= partitionCountOf(here.roster))
+    if (partition >= here.roster.partitions)
         return Error{Errc::kStale, "the cluster no longer has " + partitionName(partition)};
     const TimeAccountScope timed(here.self.name);
     PartitionWorker(options, std::move(here), partition).run();

@@ -13,15 +13,6 @@ Error withPartitionAdvice(const Error& error, const std::string& folder)
     return error.withAdvice("the next worker restores the directory from the broker");
 }
 
-bool endsMachine(const Error& error, bool hasStarted)
-{
-    if (error.code == Errc::kStale || error.code == Errc::kUnavailable
-        || error.reason == ErrorReason::kBrokerLoss)
-        return false;
-    // Wrong settings would end every edge, and only a leader can take them back.
-    return hasStarted || (error.code != Errc::kInvalid && error.code != Errc::kBusy);
-}
-
 Status withDeletionAdvice(const Status& bound, const std::string& folder)
 {
     if (bound.ok() || bound.error().code != Errc::kCorrupt) return bound;

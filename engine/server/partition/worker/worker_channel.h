@@ -19,8 +19,7 @@ struct WorkerMessage {
         kLosses,      // body: an AgentReport with only losses; the label of a reply: the log's end
         kAssignment,  // body: a TableUpdate with the partition's row
         kRouted,      // body: a Routed
-        kFailure,     // label: the epoch that fenced the worker, or 0; body: the reason
-        kFatal        // a failure that ends the machine; label: the Errc; body: the reason
+        kFailure      // label: the epoch that fenced the worker, or 0; body: the reason
     };
     Kind kind = Kind::kStop;
     std::string label = {};

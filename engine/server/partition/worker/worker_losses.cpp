@@ -1,6 +1,5 @@
 #include "engine/server/partition/worker/worker_losses.h"
 
-#include "engine/cluster/membership/partition_count.h"
 #include "engine/cluster/partition/repair/checkpoint_copies.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/wire/partition_codec.h"
@@ -30,8 +29,7 @@ void WorkerLosses::takeReply(const WorkerMessage& reply)
 Result<std::shared_ptr<Repository>> WorkerLosses::openRepository(const Roster& roster)
 {
     // The other repositories acknowledge only what is durable.
-    // The nodes of an undivided cluster repair the repository from their own checkpoint journals.
-    if (!roster.checkpoints.starts_with("jetstream:") || rulesOf(roster).engineManagesNodes)
+    if (!roster.checkpoints.starts_with("jetstream:"))
         return std::shared_ptr<Repository>(disk_.repository(), [](const Repository*) {});
     const auto copied =
         std::make_shared<CopiedRepository>(*disk_.repository(), disk_, strand_, options_);
@@ -53,12 +51,11 @@ Status WorkerLosses::restore(PartitionLog& log)
     return Error{Errc::kGap, std::move(text), ErrorReason::kNeedsResink};
 }
 
-Status WorkerLosses::addHooks(PartitionHooks& hooks, const Roster& roster)
+Status WorkerLosses::addHooks(PartitionHooks& hooks)
 {
     parcelCopy_ = log_.load()->parcelCopy();
-    hooks.adjustSink = [this,
-                        isShared = !rulesOf(roster).usesMachineFolder](SinkDriver::Options& sink) {
-        if (isShared) sink.aheadMarker = markerPath();
+    hooks.adjustSink = [this](SinkDriver::Options& sink) {
+        sink.aheadMarker = markerPath();
         PartitionLog& log = *log_.load();
         if (log.hasAllBatches()) return;
         log.holdBatches();

@@ -30,7 +30,7 @@ public:
     Result<std::shared_ptr<Repository>> openRepository(const Roster& roster);
     // Waits for the machine's first reply, and then calls PartitionLog::restore().
     Status restore(PartitionLog& log);
-    Status addHooks(PartitionHooks& hooks, const Roster& roster);
+    Status addHooks(PartitionHooks& hooks);
     // Before any part starts.
     void addCopies(EdgeOptions& edge) const { edge.parcelCopy = parcelCopy_; }
     // After a failure of the engine. A sink that was ahead must stop the next workers too, whose

@@ -1,6 +1,5 @@
 #include "engine/server/partition/worker/worker_node.h"
 
-#include "engine/cluster/membership/partition_count.h"
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/server/host/state_memory.h"
 #include "engine/storage/checkpoint/compressed_objects.h"
@@ -31,23 +30,17 @@ Result<std::unique_ptr<WorkerNode>> WorkerNode::open(const EngineHostOptions& en
     WorkerNode& self = *made;
     Machine machine = options.here.self;
     const Roster& roster = options.here.roster;
-    if (!machine.is(MachineRole::kNode)) machine.node = kAnyNode;
     self.id_ = machine.node;
-    if (!rulesOf(roster).nodesHaveSettings) self.repositoryUri_ = roster.checkpoints;
     self.standby_ = engine.control.standby;
     self.disk_->keepPrivate(options.machineData);
-    if (options.repository && !rulesOf(roster).engineManagesNodes)
-        options.repository = compressingCheckpoints(std::move(options.repository), *self.disk_);
-    if (options.repository) self.disk_->useRepository(std::move(options.repository));
+    self.disk_->useRepository(compressingCheckpoints(std::move(options.repository), *self.disk_));
     self.disk_->startThreads();
     self.wires_ = std::make_shared<ZmqNetwork>(engine.security);
     CrashHandler::install({});
     MachineNode::Options node{self.id_, engine.control.dataDirectory, roster.cluster,
                               engine.control.log};
-    if (rulesOf(roster).nodesHaveSettings) {
-        node.adjust = nodeAdjustment(engine);
-        node.failed = std::move(options.failed);
-    }
+    node.adjust = nodeAdjustment(engine);
+    node.failed = std::move(options.failed);
     FS_TRY(self.node_, MachineNode::open(*self.disk_, self.random_, std::move(node)));
     self.meter_.watch(self.node_->strand());
     WorkerSeat seat{Env{self.strand_, *self.disk_, *self.wires_, self.random_}, services,
@@ -61,7 +54,6 @@ Result<std::unique_ptr<WorkerNode>> WorkerNode::open(const EngineHostOptions& en
         strand.post([&strand, span] { strand.spend(span, false); });
     };
     seat.onShardsArrived = std::move(options.onShardsArrived);
-    seat.rules = rulesOf(roster);
     self.links_.emplace(std::move(seat));
     return made;
 }
@@ -88,7 +80,6 @@ void WorkerNode::lead(EngineHost& engine, const ReplicatedLog& log)
 {
     PartitionEngine led{engine.nodeJob()};
     led.job.boxEnds = boxEnds_;
-    led.job.repository = repositoryUri_;
     led.withControl = std::bind_front(&EngineHost::withControl, &engine);
     led.holdBack = std::bind_front(&EngineHost::holdBack, &engine);
     led.log = &log;

@@ -37,7 +37,6 @@ private:
     WorkerNode() = default;
 
     NodeId id_;
-    std::string repositoryUri_;  // for the guests that do not have the settings
     StandbyFor standby_ = StandbyFor::kNone;
     BoxEnds boxEnds_;
     std::atomic<bool> hasBegun_{false};

@@ -10,14 +10,8 @@
 #include <spawn.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
-#include <thread>
 
 namespace foreshard {
-namespace {
-
-constexpr Nanos kMachineExitsWithin = 500ms;
-
-}  // namespace
 
 Result<WorkerProcesses::Child> WorkerProcesses::spawn(std::uint32_t partition, Epoch epoch) const
 {
@@ -74,14 +68,7 @@ void WorkerProcesses::start(std::uint32_t partition, Epoch epoch)
 void WorkerProcesses::watch(std::uint32_t partition, pid_t process, int channel)
 {
     WorkerMessage failure;
-    std::optional<Error> fatal;
     while (std::optional<WorkerMessage> next = receiveWorkerMessage(channel)) {
-        if (next->kind == WorkerMessage::Kind::kFatal) {
-            std::uint8_t code = 0;
-            std::from_chars(next->label.data(), next->label.data() + next->label.size(), code);
-            fatal = Error{static_cast<Errc>(code), next->body};
-            continue;
-        }
         if (next->kind == WorkerMessage::Kind::kFailure) {
             failure = std::move(*next);
             continue;
@@ -91,13 +78,6 @@ void WorkerProcesses::watch(std::uint32_t partition, pid_t process, int channel)
     // The strand reaps the child, so that kill() never signals a reused process id.
     siginfo_t end{};
     ::waitid(P_PID, static_cast<id_t>(process), &end, WEXITED | WNOWAIT);
-    endedWell_ = end.si_code == CLD_EXITED && end.si_status == 0;
-    // Only now are the worker's locks free for a command that follows the machine's exit.
-    if (fatal) {
-        follower_.fail(*fatal);
-        // The machine exits before it would start another worker, unless it is stopping.
-        std::this_thread::sleep_for(kMachineExitsWithin);
-    }
     if (failure.body.empty()) {
         failure.body = end.si_code == CLD_EXITED ? "exit code " : "killed by signal ";
         failure.body += std::to_string(end.si_status);

@@ -14,8 +14,8 @@ public:
     using Route = std::function<void(std::uint32_t partition, Routed)>;
 
     // `follower` gets the failures that end the machine.
-    WorkerProcesses(const MachineOptions& options, Strand& strand, RosterFollower& follower)
-        : options_(options), strand_(strand), follower_(follower)
+    WorkerProcesses(const MachineOptions& options, Strand& strand)
+        : options_(options), strand_(strand)
     {
     }
     // REQUIRES: called before start().
@@ -26,8 +26,6 @@ public:
         repairs_ = &repairs;
     }
     bool isIdle() const { return children_.empty(); }
-    // Of the worker that has exited last. Any thread.
-    bool hasEndedWell() const { return endedWell_; }
     bool runs(std::uint32_t partition) const { return children_.contains(partition); }
 
     void start(std::uint32_t partition, Epoch epoch) override;
@@ -54,12 +52,10 @@ private:
 
     const MachineOptions& options_;
     Strand& strand_;
-    RosterFollower& follower_;
     Agent* agent_ = nullptr;
     Route route_;
     RepairDriver* repairs_ = nullptr;
     std::map<std::uint32_t, Child> children_;
-    std::atomic<bool> endedWell_{true};
 };
 
 }  // namespace foreshard

@@ -24,8 +24,7 @@ Status WorkerRestore::claim(EngineHostOptions& options, Epoch epoch)
         options.edge.doors->onTracesAtRisk = [this] { checkpoints_.request(); };
         watch_ = std::make_unique<BrokerWatch>(options.edge, say_);
     }
-    // The machine has the lock of an undivided job.
-    if (!lock_ && options.edge.partition.isPartitioned()) {
+    if (!lock_) {
         FS_TRY(lock_, disk_.lock(DataDirectory(options.control.dataDirectory).lock()));
     }
     const Instant began = clock_.now();

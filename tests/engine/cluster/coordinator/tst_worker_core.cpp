@@ -49,14 +49,14 @@ private Q_SLOTS:
         SteppedWorker worker;
         QVERIFY(worker.assignTo("b", 1) && !worker.begin());
         worker.shardsArrived(worker.now);
-        QVERIFY(worker.take().isReadyToOwn && worker.exitsOnStop(false, false));
+        QVERIFY(worker.take().isReadyToOwn && worker.exitsOnStop(false));
 
         worker.ownUntil(kLead);
 
         const std::vector all = {kFollow,           kBind,       kRestore,     kAttach,
                                  kFencePredecessor, kEmptySinks, kChangeSinks, kLead};
         QVERIFY(worker.steps == all && !worker.begin());
-        QVERIFY(!worker.exitsOnStop(false, false) && worker.exitsOnStop(true, false));
+        QVERIFY(!worker.exitsOnStop(false) && worker.exitsOnStop(true));
         QVERIFY(!worker.assignTo("a", 3) && !worker.assignTo("b", 2));
     }
 

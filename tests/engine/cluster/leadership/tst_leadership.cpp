@@ -155,9 +155,10 @@ private Q_SLOTS:
         QVERIFY(admin.removed == "b");
     }
 
-    void succession_needsAnEdge_aQuorum_andReplicatedRecords()
+    void succession_needsAControlMachineAndAQuorum()
     {
         Roster roster;
+        roster.partitions = 1;
         std::vector<MachineSnapshot> seen(3);
         for (std::uint32_t i = 0; i < 3; ++i) {
             Machine& machine = roster.machines.emplace_back();
@@ -168,12 +169,11 @@ private Q_SLOTS:
         }
         seen[0].leads = true;
         QVERIFY(checkSuccession(roster, seen, std::nullopt).ok());
-        QVERIFY(!checkSuccession(roster, seen, 2).ok());
+        QVERIFY(checkSuccession(roster, seen, 2).ok());
         seen[2].lastHeardMs = 9000;
         QVERIFY(!checkSuccession(roster, seen, std::nullopt).ok());
         QVERIFY(checkSuccession(roster, seen, 1).ok());
-        roster.localAck = true;
-        QVERIFY(!checkSuccession(roster, seen, 1).ok());
+        QVERIFY(!checkSuccession(roster, seen, 2).ok());
     }
 
     void storedHistory_keepsItsBytes_andIgnoresUnreadableOnes()

@@ -116,6 +116,17 @@ private Q_SLOTS:
         QCOMPARE(rig.answer<Welcome>().term, DoorRig::kTerm);
         QVERIFY(checkIsConverted(rig.door->roster()).ok());
     }
+    void previousProgram_inAnUndividedCluster_isToldToStopTheCluster()
+    {
+        Roster roster = rosterOfFormat(kPreviousDataFormat);
+        roster.partitions = 0;
+        QVERIFY(awaitsConversion(roster));
+        QVERIFY(checkReadsFormat(roster, "one", kDataFormat).ok());
+        const Status refused = checkReadsFormat(roster, "one", kPreviousDataFormat);
+        QVERIFY(!refused.ok() && refused.error().message.contains("stop every machine"));
+        roster.dataFormat = kDataFormat;
+        QVERIFY(awaitsConversion(roster));
+    }
     void olderProgram_inAClusterOfItsFormat_isToldToStopTheCluster()
     {
         for (const std::uint32_t format : {0U, 3U, 4U}) {
@@ -131,7 +142,6 @@ private Q_SLOTS:
     {
         DoorRig rig;
         Roster roster = rosterOfFormat(4);
-        roster.partitions = 2;  // any control machine may lead
         rig.door->adopt(roster);
         rig.door->lead(0);
         rig.comes("voter", Welcome{{}, {}, DoorRig::kTerm, 1});

@@ -1,4 +1,5 @@
-// What only the log of an undivided job does: it starts from buffer boxes, and keeps their tail.
+// The conversion of an undivided job starts its log from buffer boxes, or appends their tail.
+#include "engine/cluster/partition/log/partition_restore.h"
 #include "engine/server/conversion/replica_import.h"
 #include "tests/engine/cluster/partition_log/log_rig.h"
 
@@ -10,11 +11,7 @@ using namespace foreshard::test;
 namespace {
 
 struct UndividedRig : LogRig {
-    UndividedRig()
-    {
-        options.retainBytes = 0;
-        options.keepsHistory = true;
-    }
+    UndividedRig() { options.retainBytes = 1ULL << 50U; }
 
     std::unique_ptr<LogOwner> start(std::uint32_t machine, std::uint64_t epoch)
     {
@@ -49,6 +46,16 @@ struct UndividedRig : LogRig {
             {{}, 1, "data", control, files, 0, [&batches] { return batches-- > 0; }, ignore});
     }
 
+    Status appendTail(std::uint32_t machine)
+    {
+        const LogOwner process(*this, machine, 1);
+        const auto ignore = [](LogLevel /*level*/, std::string_view /*text*/) {};
+        const auto stopped = partition_log::readClaim(process.env.disk, "data").cursor;
+        return importReplica(process.env.disk, process.env.random,
+                             *broker.logs(process.process, machine),
+                             {{}, 1, "data", {}, {}, 0, [] { return true; }, ignore, stopped});
+    }
+
     Bytes control;
     std::vector<SourceAid> files;
 };
@@ -71,7 +78,10 @@ private Q_SLOTS:
         QVERIFY(rig.log->extent()->end < 3 * interrupted);  // it has not begun again
         const auto successor = rig.start(1, 1);
         QCOMPARE(successor->boxes->span().last, 50U);
-        QCOMPARE(successor->boxes->span().wholeFrom, 1U);
+        LogOwner reader(rig, 2, 0);
+        QVERIFY(copyPartition(reader.env.disk, reader.env.random, *rig.broker.logs(), rig.options,
+                              RestoreDepth::kHistory).ok());
+        QCOMPARE(startBoxes(reader.env, "data", {"data/box"})->boxes->span().wholeFrom, 1U);
     }
 
     void conversion_afterAWorkersClaim_changesNothing()
@@ -83,11 +93,10 @@ private Q_SLOTS:
         QCOMPARE(rig.log->extent()->end, end);
     }
 
-    void unloggedBatches_surviveARestart_unlessAnotherMachineHasContinued()
+    void unloggedBatches_surviveTheConversion_unlessAnotherMachineHasContinued()
     {
         for (const bool isContinued : {false, true}) {
             UndividedRig rig;
-            rig.options.keepsUnlogged = true;
             auto owner = rig.start(0, 1);
             owner->work(5);
             rig.broker.cutOff(0, 10s);
@@ -102,6 +111,7 @@ private Q_SLOTS:
                 last = successor->boxes->span().last;
                 QVERIFY(last < 8);  // the append in flight may have reached the log
             }
+            QVERIFY(rig.appendTail(0).ok());
             QCOMPARE(rig.start(0, 3)->boxes->span().last, last);
             QCOMPARE(rig.start(2, 4)->boxes->span().last, last);
         }
