@@ -129,7 +129,7 @@ Result<Roster> createFirstMachine(const InitFlags& flags, const EngineHostOption
                                   Machine first)
 {
     const auto log = [](LogLevel, std::string_view text) { say(text); };
-    if (flags.saved && flags.saved->partitions == 0 && flags.roster.plainFirstSink)
+    if (flags.saved && takesOverRun(flags))
         return restoreRunAsCluster(flags, engine, first, log);
     if (flags.saved) return continueSavedJob(flags, engine, first);
     if (holdsRun(flags.folder)) {
@@ -211,7 +211,7 @@ Result<EngineHostOptions> optionsOfSettings(const InitFlags& flags, const Roster
 {
     FS_TRY(RunWords words, jobWordsOf(flags, roster.settings));
     // The take-over of a run checks the job against its directory.
-    if (roster.plainFirstSink && (flags.saved ? flags.saved->partitions == 0 : holdsRun(flags.folder))) {
+    if (takesOverRun(flags)) {
         words.data = flags.folder.path;
         words.security.keys = flags.folder.keys().path;
     }
@@ -374,6 +374,12 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
 
 }  // namespace
 
+bool takesOverRun(const InitFlags& flags)
+{
+    return flags.roster.plainFirstSink
+           && (flags.saved ? flags.saved->partitions == 0 : holdsRun(flags.folder));
+}
+
 // A cluster keeps its key and columns for life, and a wrong one would end every leader.
 Status tryFirstRows(const StreamSchema& schema)
 {
@@ -464,7 +470,7 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     if (blank.awaitsJob) return EngineHostOptions();
     FS_TRY(EngineHostOptions engine, checkSettings(flags, blank));
     FS_TRY(const auto plan,
-           flags.saved ? planToContinue(*flags.saved, engine.edge.schema, blank.partitions)
+           flags.saved ? planToContinue(*flags.saved, engine.edge.schema, takesOverRun(flags) ? 0 : blank.partitions)
                        : Bytes());
     if (!plan.empty()) {
         addStoredPlan(blank.settings, plan);

@@ -26,12 +26,12 @@ struct InitFlags {
     std::string roles;
     Roster roster;  // where things are
     std::string sql;
-    Bytes settings;                   // if set, replaces --sql and --config
-    std::string from;                 // a backup, a run or a machine
-    std::shared_ptr<SavedJob> saved;  // set by openSavedJob() if the cluster continues a job
-    std::string previousPlan;         // see RunWords
+    Bytes settings;                          // if set, replaces --sql and --config
+    std::string from;                        // a backup, a run or a machine
+    std::shared_ptr<SavedJob> saved;         // set by openSavedJob() if the cluster continues a job
+    std::string previousPlan;                // see RunWords
     std::optional<NewPrivateBroker> broker;  // set by planCluster() if there is no other
-    bool needsConversion = false;     // the cluster recovers an undivided one
+    bool needsConversion = false;            // the cluster recovers an undivided one
     bool ignoreRefusals = false;
     bool acceptsRepeats = false;
     bool resinks = false;
@@ -60,6 +60,8 @@ Result<Bytes> readJobSettings(const InitFlags& flags);
 Result<RunWords> jobWordsOf(const InitFlags& flags, const Bytes& settings);
 // Sets InitFlags::saved and previousPlan, if the cluster continues a job.
 Status openSavedJob(InitFlags& flags);
+// Whether the cluster continues a run as it is, without dividing its state.
+bool takesOverRun(const InitFlags& flags);
 // Checks the job in `flags.roster.settings`, and completes that roster. Creates nothing.
 Result<EngineHostOptions> planCluster(InitFlags& flags);
 // Tries the servers, and creates the first machine. REQUIRES: planCluster() returned `engine`.

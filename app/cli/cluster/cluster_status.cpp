@@ -62,7 +62,7 @@ std::string clusterStatusText(const ClusterSnapshot& snapshot, const Roster& ros
     if (format < kDataFormat)
         text +=
             ", and " + std::to_string(kDataFormat) + " once every machine is upgraded and running";
-    if (bounds.ok()) text += '\n' + bounds->describe(roster);
+    if (bounds.ok()) text += '\n' + bounds->describe();
     return text + '\n' + healthOf(snapshot);
 }
 

@@ -120,9 +120,8 @@ Result<ClusterChange::Options> changeOptionsOf(const JobDeployment& job)
     InitFlags& flags = options.flags;
     flags.folder = job.folder;
     flags.configFile = [] { return std::string(); };
-    flags.roster.partitions = command.action == JobAction::kRescale
-                                  ? command.partitions
-                                  : job.here.roster.partitions;
+    flags.roster.partitions =
+        command.action == JobAction::kRescale ? command.partitions : job.here.roster.partitions;
     FS_TRY(flags.settings, wantedSettings(job));
     if (command.action == JobAction::kRollBack) {
         FS_TRY(const RunWords target, runWordsOf(request.target.settings));

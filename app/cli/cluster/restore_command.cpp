@@ -281,8 +281,7 @@ Status previewRestore(const InitFlags& flags, const EngineHostOptions& engine)
 {
     FS_TRY(const SinkRestore sinks, examineRestore(flags, engine, false));
     RestorePlan plan = sinks.plan();
-    const bool isTakenOver = flags.saved->partitions == 0 && flags.roster.plainFirstSink;
-    if (flags.saved->partitions != flags.roster.partitions && !isTakenOver)
+    if (flags.saved->partitions != flags.roster.partitions && !takesOverRun(flags))
         plan.notes.emplace_back(
             "the state is repartitioned, so a sink that lacks the backup's last outputs needs "
             "`foreshard resink`");
@@ -290,7 +289,7 @@ Status previewRestore(const InitFlags& flags, const EngineHostOptions& engine)
 }
 
 Result<Roster> restoreRunAsCluster(const InitFlags& flags, const EngineHostOptions& engine,
-                                const Machine& first, const LogSink& log)
+                                   const Machine& first, const LogSink& log)
 {
     FS_TRY_STATUS(checkSameSource(flags.saved->folders.front(), engine)
                       .during("cannot restore " + flags.from));

@@ -198,7 +198,7 @@ private:
         const JobCatalog& catalog = *set_.catalog_;
         deployed_.reset();
         if (const Roster& roster = port_.keeper.roster();
-            !roster.awaitsJob && rulesOf(roster).dividesJob && port_.view.isComplete())
+            !roster.awaitsJob && port_.view.isComplete())
             describePartitions(port_.view.snapshot(),
                                deployed_.emplace(CatalogEntry{"", kDeployedKind}));
         entries_.clear();

@@ -1,8 +1,8 @@
 #pragma once
 // What the parts of WorkerNodes know of their worker and of its engine.
-#include "engine/common/model/cluster.h"
 #include "engine/cluster/nodes/hosted_node.h"
 #include "engine/cluster/partition/coordinator/service_network.h"
+#include "engine/common/model/cluster.h"
 #include "engine/control/control_driver.h"
 #include "engine/storage/control_log/replicated_log.h"
 

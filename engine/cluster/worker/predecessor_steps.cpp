@@ -103,12 +103,14 @@ Status PredecessorSteps::emptyAllParts(const SinkUri& sink)
 
 Status PredecessorSteps::emptyPart(const SinkUri& sink, std::uint32_t partition)
 {
-    const SinkUri own = sinkOfPartition(sink, sinkClusterOf(roster_), partition, roster_.plainFirstSink);
+    const SinkUri own =
+        sinkOfPartition(sink, sinkClusterOf(roster_), partition, roster_.plainFirstSink);
     FS_TRY(const std::uint64_t found, streamIn(own));
     // The previous job may have written nothing from this partition, but partition 0 still deletes
     // all rows of the table or folder.
     if (found == 0 && own.partition != 0) {
-        FS_TRY(const auto first, streamIn(sinkOfPartition(sink, sinkClusterOf(roster_), 0, roster_.plainFirstSink)));
+        FS_TRY(const auto first,
+               streamIn(sinkOfPartition(sink, sinkClusterOf(roster_), 0, roster_.plainFirstSink)));
         if (first != partitionStream(sinkClusterOf(roster_), 0) && isReplaced(first, 0))
             return notEmptiedYet();
     }

@@ -82,8 +82,9 @@ bool ClusterConversion::givesWay(RosterKeeper& keeper)
     if (last == keeper.self().name || machineNamed(keeper.roster(), last) == nullptr) return false;
     nextStep_ = strand_.now() + kConvertAgainAfter;
     if (!keeper.handOver([&](const MachineSnapshot& seen) { return seen.name == last; }))
-        retryAfter(Error{Errc::kUnavailable, last + ", which ran it last, is unreachable"}.withAdvice(
-            "start that machine, or remove it with `foreshard cluster leave` if it is lost"));
+        retryAfter(
+            Error{Errc::kUnavailable, last + ", which ran it last, is unreachable"}.withAdvice(
+                "start that machine, or remove it with `foreshard cluster leave` if it is lost"));
     return true;
 }
 

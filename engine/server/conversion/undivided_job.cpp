@@ -10,7 +10,9 @@
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/connectors/repository/open_repository.h"
 #include "engine/job/directory/data_format.h"
+#include "engine/job/directory/repository_binding.h"
 #include "engine/job/generation/generation.h"
+#include "engine/job/migration/migration.h"
 #include "engine/server/config/config_line.h"
 #include "engine/server/host/engine_host.h"
 #include "engine/server/machine/checkpoint_upload.h"
@@ -40,8 +42,14 @@ bool belongsToUndividedJob(const std::string& name)
                                    "replica.led",
                                    "replica.terms",
                                    "reserve",
+                                   "source.database",
                                    "source.places",
-                                   "stream.migrated"};
+                                   "stream.edited",
+                                   "stream.migrated",
+                                   "stream.numbers",
+                                   "stream.paired",
+                                   "stream.resink",
+                                   "stream.secret"};
     return std::ranges::count(kFixed, name) > 0 || SourceAid::isOne(name)
            || name.starts_with("stream.sink");
 }
@@ -85,7 +93,6 @@ Status moveUndividedJob(const MachineFolder& folder, const DataDirectory& partit
     const DataDirectory data = folder.path;
     PosixDisk disk;
     disk.keepPrivate(folder.path);
-    // A run whose files are being retired has no roster, and so is never served.
     if (::access(data.schema().c_str(), F_OK) != 0) return {};
     FS_TRY_STATUS(folder.separateLog());
     crashPoint("conversion.log.separated");

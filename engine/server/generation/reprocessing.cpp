@@ -61,7 +61,9 @@ Status rewriteTable(const GenerationWork& preparation, const ReprocessingJob& bu
         mayCommit = mayCommit && (isWhole || isInState);
         if (tookNoStream(disk, data) || (!isWhole && !isInState))
             filling.content = SinkFilling::Content::kNothing;
-        FS_TRY_STATUS(fillSink(disk, {data, {}}, sinkOfPartition(sink, cluster, i, next.roster.plainFirstSink), filling));
+        FS_TRY_STATUS(fillSink(disk, {data, {}},
+                               sinkOfPartition(sink, cluster, i, next.roster.plainFirstSink),
+                               filling));
     }
     if (!rewrite) return {};
     if (!mayCommit) return rewrite->endRewrite(false);

@@ -125,8 +125,9 @@ Result<Roster> takeOverRun(const MachineFolder& folder, const EngineHostOptions&
     FS_TRY(blank.cluster, reserveClusterId(disk, data, blank.cluster));
     FS_TRY_STATUS(attachRepository(disk, folder.path));
     log(LogLevel::kInfo, "copying the checkpoints to " + publicRepositoryUri(blank.checkpoints));
-    FS_TRY_STATUS(uploadCheckpoints(disk, data, blank.checkpoints, partitionStream(blank.cluster, 0))
-                      .during("copy the checkpoints"));
+    FS_TRY_STATUS(
+        uploadCheckpoints(disk, data, blank.checkpoints, partitionStream(blank.cluster, 0))
+            .during("copy the checkpoints"));
     for (const std::string& path : {data.members(), data.membersElsewhere(), data.replication()})
         FS_TRY_STATUS(removeTree(path));
     FS_TRY_STATUS(breakSeal(disk, data));

@@ -168,8 +168,7 @@ void HostedJobs::reconcile()
             continue;
         }
         Job* const job =
-            (entry->second = std::make_unique<Job>(optionsOf(object), env_.strand))
-                .get();
+            (entry->second = std::make_unique<Job>(optionsOf(object), env_.strand)).get();
         job->settings = object.job.settings;
         files_.post([this, job, settings = object.job] {
             const Result<Roster> roster = settings.host == self_.name

@@ -30,8 +30,7 @@ public:
 
 private:
     struct Job {
-        Job(MachineOptions own, Strand& strand)
-            : options(std::move(own)), workers(options, strand)
+        Job(MachineOptions own, Strand& strand) : options(std::move(own)), workers(options, strand)
         {
         }
 

@@ -130,8 +130,7 @@ Result<ResinkReport> resinkPartitions(const MachineFolder& folder, const Members
         if (step == Step::kClear && (!isSharedSink(sink) || sink.kind == SinkKind::kDatabase))
             continue;
         for (const PartitionCopy& copy : copies) {
-            FS_TRY(const auto rows,
-                   fillFromCopy(copy, sink, roster, request, step, rewrite));
+            FS_TRY(const auto rows, fillFromCopy(copy, sink, roster, request, step, rewrite));
             report.rows += rows;
         }
         FS_TRY(const std::uint64_t after, loggedMessages(roster));

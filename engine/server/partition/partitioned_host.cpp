@@ -229,7 +229,9 @@ private:
         const ConversionStage stage = conversionStageOf(now_.roster);
         if (stage == ConversionStage::kAwaitingMachines) return {};
         const DataDirectory partition = partitionFolder(options_.folder.path, 0);
-        FS_TRY_STATUS(moveUndividedJob(options_.folder, partition));
+        // A machine that was down during the conversion also has files to move.
+        if (now_.roster.generation == 0)
+            FS_TRY_STATUS(moveUndividedJob(options_.folder, partition));
         if (stage == ConversionStage::kCopying)
             conversion_.emplace(options_, partition, strand_, member_, leads_);
         return markPartitioned(disk_, options_.folder.path);
@@ -253,7 +255,8 @@ private:
         if (options_.metrics != nullptr)
             machine.onLeaderHeard = [this] { options_.metrics->leaderHeard(); };
         services_.alerts->addTo(machine);
-        if (conversion_) machine.convert = std::bind_front(&ClusterConversion::advance, &*conversion_);
+        if (conversion_)
+            machine.convert = std::bind_front(&ClusterConversion::advance, &*conversion_);
         machine.services.insert(machine.services.end(),
                                 {makeNoJobGate, makeOverviewService, makeEventService});
         services_.forecasts->addTo(machine);

@@ -3,7 +3,6 @@
 // reachable, and how each partition's worker is doing. A new leader rebuilds the view within one
 // round of reports. Pure. Its clock stands still while the coordinator is paused, so that such a
 // pause is not mistaken for the failure of other machines.
-#include "engine/common/model/cluster.h"
 #include "engine/cluster/membership/slowdown.h"
 #include "engine/cluster/partition/coordinator/job_loads.h"
 #include "engine/common/model/cluster.h"

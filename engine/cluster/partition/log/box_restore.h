@@ -52,7 +52,7 @@ private:
     const Summary& summary_;
     Floors floors_;
     FrameNumbers wanted_;
-    const Mark* start_;                        // null: the log lacks required frames
+    const Mark* start_;  // null: the log lacks required frames
     FencedLog reader_;
     Mark read_;
     std::uint64_t reused_ = 0;

@@ -87,8 +87,7 @@ Result<std::unique_ptr<ProducerRelay>> ProducerRelay::open(const MachineOptions&
     if (!here.self.is(MachineRole::kEdge)) return std::unique_ptr<ProducerRelay>();
     const std::optional<std::string> endpoint = producerEndpointOf(words);
     if (!endpoint) return std::unique_ptr<ProducerRelay>();
-    auto relay =
-        std::make_unique<ProducerRelay>(machine, here.roster.partitions, wires, services);
+    auto relay = std::make_unique<ProducerRelay>(machine, here.roster.partitions, wires, services);
     FS_TRY_STATUS(relay->start(*endpoint));
     return relay;
 }

@@ -80,7 +80,8 @@ private Q_SLOTS:
         QCOMPARE(successor->boxes->span().last, 50U);
         LogOwner reader(rig, 2, 0);
         QVERIFY(copyPartition(reader.env.disk, reader.env.random, *rig.broker.logs(), rig.options,
-                              RestoreDepth::kHistory).ok());
+                              RestoreDepth::kHistory)
+                    .ok());
         QCOMPARE(startBoxes(reader.env, "data", {"data/box"})->boxes->span().wholeFrom, 1U);
     }
 
