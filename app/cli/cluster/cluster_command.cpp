@@ -185,7 +185,8 @@ Status chooseBroker(InitFlags& flags)
         }
     }
     if (!roster.replica.empty()) return {};
-    FS_TRY(flags.broker, NewPrivateBroker::plan(flags.folder.path, withHostDefaults(flags.machine)));
+    const Machine first = withHostDefaults(flags.machine);
+    FS_TRY(flags.broker, NewPrivateBroker::plan(flags.folder.path, first));
     flags.broker->nameIn(roster);
     return {};
 }
@@ -469,9 +470,9 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     FS_TRY_STATUS(checkPlaces(flags));
     if (blank.awaitsJob) return EngineHostOptions();
     FS_TRY(EngineHostOptions engine, checkSettings(flags, blank));
+    const std::uint32_t divided = takesOverRun(flags) ? 0 : blank.partitions;
     FS_TRY(const auto plan,
-           flags.saved ? planToContinue(*flags.saved, engine.edge.schema, takesOverRun(flags) ? 0 : blank.partitions)
-                       : Bytes());
+           flags.saved ? planToContinue(*flags.saved, engine.edge.schema, divided) : Bytes());
     if (!plan.empty()) {
         addStoredPlan(blank.settings, plan);
         FS_TRY(engine, optionsOfSettings(flags, blank));

@@ -133,7 +133,9 @@ Status serve(ServeFlags& flags)
         if (!joined) return {};
     }
     options.log = keepLogInFile(options.folder.path, {}, options.log);
-    const auto warn = [log = options.log](const std::string& text) { log(LogLevel::kWarning, text); };
+    const auto warn = [log = options.log](const std::string& text) {
+        log(LogLevel::kWarning, text);
+    };
     FS_TRY(const auto broker, PrivateBroker::keepRunning(options.folder.path, options.bind, warn));
     return servePartitions(std::move(options));
 }

@@ -141,7 +141,8 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, Partit
     const MachineFolder folder{std::filesystem::absolute(data, unknown).lexically_normal()};
     const Result<Membership> here = folder.read();
     // Until its conversion begins, the edge of an undivided cluster has the directory of a run.
-    if (!here.ok() || (isUndivided(here->roster) && std::filesystem::exists(DataDirectory(data).schema(), unknown))) {
+    const bool hasJob = std::filesystem::exists(DataDirectory(data).schema(), unknown);
+    if (!here.ok() || (isUndivided(here->roster) && hasJob)) {
         if (partition)
             return Error{Errc::kInvalid,
                          "--partition: " + data
@@ -151,7 +152,7 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, Partit
                        "the directory of a current edge",
                 Tone::kWarning);
         if (here.ok())
-            say(data + " awaits its conversion, and is current only if this machine was the leader last",
+            say(data + " awaits its conversion, and is current only if this machine led last",
                 Tone::kWarning);
         FS_TRY_STATUS(checkDataFolder(data));
         return std::vector{PartitionCopy{kNoPartition, data}};

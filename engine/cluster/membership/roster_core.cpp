@@ -1,6 +1,7 @@
 #include "engine/cluster/membership/roster_core.h"
 
 #include "engine/cluster/membership/client_invitations.h"
+#include "engine/cluster/membership/format_policy.h"
 #include "engine/cluster/membership/generation_change.h"
 #include "engine/common/base/hex.h"
 #include "engine/common/base/overloaded.h"
@@ -89,17 +90,16 @@ Status checkRoom(const Roster& roster, const Machine& machine)
 }
 
 // Every machine that runs workers is a node, so that `drain` and `cordon` can name it.
-MachineRoles grantedRoles(const Roster& roster, const Machine& machine)
+MachineRoles grantedRoles(const Machine& machine)
 {
-    const bool runsWorkers = roster.partitions != 0 && machine.is(MachineRole::kEdge);
-    return machine.roles | (runsWorkers ? bitOf(MachineRole::kNode) : 0);
+    return machine.roles | (machine.is(MachineRole::kEdge) ? bitOf(MachineRole::kNode) : 0);
 }
 
 Status add(Roster& roster, Machine machine)
 {
     FS_TRY_STATUS(checkAlone(machine));
     FS_TRY_STATUS(checkRoom(roster, machine));
-    machine.roles = grantedRoles(roster, machine);
+    machine.roles = grantedRoles(machine);
     machine.member = MemberId{machine.is(MachineRole::kControl) ? roster.nextMember++ : 0};
     machine.node = {};
     while (machine.is(MachineRole::kNode) && machineOfNode(roster, machine.node) != nullptr)
@@ -115,10 +115,6 @@ Status join(Roster& roster, const std::string& asker, const Machine& machine, Wa
         return Error{
             Errc::kReadOnly,
             "the token has expired or was revoked: create another with `foreshard cluster token`"};
-    if (machine.is(MachineRole::kEdge) && roster.replica.empty())
-        return Error{Errc::kReadOnly,
-                     "a second edge could not take over: the cluster was created without "
-                     "--replica: use --roles control,node"};
     if ((machine.roles & ~token->roles) != 0)
         return Error{Errc::kReadOnly, "the token is for the roles " + rolesText(token->roles)
                                           + ": use these as --roles, or create another token"};
@@ -128,7 +124,7 @@ Status join(Roster& roster, const std::string& asker, const Machine& machine, Wa
                      "this key belongs to a token: use a new --data for the machine"};
     const Machine* known = machineWithKey(roster, machine.key);
     if (known == nullptr) return add(roster, machine);
-    if (known->name == machine.name && known->roles == grantedRoles(roster, machine))
+    if (known->name == machine.name && known->roles == grantedRoles(machine))
         return {};  // said again
     return Error{Errc::kBusy, "this key belongs to " + known->name + ": use a new --data"};
 }
@@ -244,7 +240,8 @@ std::size_t countOf(const Roster& roster, MachineRole role)
 
 bool mayLead(const Roster& roster, const Machine& machine)
 {
-    return machine.is(roster.partitions == 0 ? MachineRole::kEdge : MachineRole::kControl);
+    // Only an edge has the input that a conversion needs.
+    return machine.is(isUndivided(roster) ? MachineRole::kEdge : MachineRole::kControl);
 }
 
 Result<Roster> founded(Roster blank, Machine first)
@@ -278,7 +275,7 @@ Result<Roster> changed(Roster roster, const std::string& asker, const RosterWish
 Roster seenBy(Roster roster, const Machine* machine)
 {
     if (machine != nullptr && machine->is(MachineRole::kControl)) return roster;
-    if (machine != nullptr && machine->is(MachineRole::kNode) && roster.partitions != 0) {
+    if (machine != nullptr && machine->is(MachineRole::kNode)) {
         roster.invitations.clear();
         roster.clients.clear();
         roster.etcd.clear();

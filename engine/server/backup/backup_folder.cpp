@@ -1,5 +1,6 @@
 #include "engine/server/backup/backup_folder.h"
 
+#include "engine/common/base/partition_share.h"
 #include "engine/common/env/real/strand_thread.h"
 #include "engine/common/env/repository.h"
 #include "engine/connectors/repository/open_repository.h"

@@ -123,7 +123,6 @@ Status backUpRun(const std::string& data, const std::string& to)
         return Error{Errc::kInvalid, data + " is not the data directory of a run or a cluster"}
             .withAdvice("pass that directory as --data");
     FS_TRY_STATUS(prepareDataFormat(data));
-    PosixDisk disk;
     FS_TRY_STATUS(attachRepository(disk, data));
     FS_TRY(const auto sinks, boundSinks(disk, data));
     allowAllOpenFiles();

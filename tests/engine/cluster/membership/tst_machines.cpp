@@ -59,7 +59,6 @@ struct Seated : DoorRig {
     {
         PartitionAssignment row{0, "edge"};
         row.guests = {{"one", NodeId{0}, {}, true}, {"two", NodeId{1}, {}, true}};
-        seat.rules = kUndividedRules;
         nodes.assign(row);
         ControlOptions control;
         nodes.configure(kTerm, control);
@@ -99,7 +98,8 @@ struct Seated : DoorRig {
     Routed routed;  // the newest
     int reported = 0;
     ServiceNetwork services{[this](Routed one) { routed = std::move(one); }};
-    WorkerSeat seat{env_, services, 0, roster().machines.front()};
+    Machine owner{"edge", {}, {}, {}, bitOf(MachineRole::kNode), {}, NodeId{2}};
+    WorkerSeat seat{env_, services, 0, owner, {}, [](const NodeStart& /*start*/) {}};
     OwnerNodes nodes{seat};
 };
 
@@ -147,7 +147,7 @@ private Q_SLOTS:
         QVERIFY(rig.refuses("one", Carried{"raft/1", "raft/0", {}, encodeRaftMessage({})}));
         QVERIFY(rig.refuses("one", Carried{"peer:1", kSourceDoor, {}, encode(Produce{})}));
         QVERIFY(rig.refuses("one", Welcome{}));
-        QVERIFY(rig.refuses("voter", Welcome{{}, {}, DoorRig::kTerm + 1}));
+        QVERIFY(rig.refuses("one", Welcome{{}, {}, DoorRig::kTerm + 1}));
     }
     void client_ofANode_isAViewerWhateverItClaims()
     {
@@ -184,7 +184,7 @@ private Q_SLOTS:
         rig.nodes.restart(NodeId{0});
         QCOMPARE(rig.seatOf("one", 2), 3U);
     }
-    void machine_isOfOneProcess_andANodeGetsNoSettings()
+    void machine_isOfOneProcess_andANodeGetsTheSettings()
     {
         Greeted rig;
         Hello twin;
@@ -193,7 +193,7 @@ private Q_SLOTS:
         QVERIFY(rig.sent.empty());
         rig.time = rig.time + 1s;
         rig.comes("one", twin);
-        QVERIFY(rig.answer<Welcome>().roster.at(0).settings.empty());
+        QCOMPARE(rig.answer<Welcome>().roster.at(0).settings, DoorRig::roster().settings);
     }
     void protocol_ofTheNeighbour_isHeardAndNoOther()
     {
