@@ -74,7 +74,7 @@ Status addAuditLog(const HistoryFlags& flags, std::vector<HistoryRow>& rows)
     PosixDisk disk;
     FS_TRY(const ControlState state,
            SingleControlLog::read(disk, MachineFolder{flags.data}.logDirectory()));
-    // The engine of an undivided cluster records a command a moment after the leader has.
+    // Before a conversion, the engine recorded a command a moment after the leader had.
     constexpr WallMillis kRelayMs = 1000;
     std::multiset<std::pair<std::string, WallMillis>> known;
     for (const HistoryRow& row : rows)

@@ -2,7 +2,6 @@
 
 #include "engine/server/host/engine_doors.h"
 #include "engine/server/host/state_memory.h"
-#include "engine/job/directory/repository_binding.h"
 #include "engine/common/env/real/crash_handler.h"
 #include "engine/common/env/real/process_stats.h"
 #include "engine/common/env/real/time_account.h"
@@ -55,12 +54,10 @@ void MachineNode::begin(NodeDoor door, NodeStart start)
     });
 }
 
-// Once: a stream keeps its operators and its repository for life.
+// Once: a stream keeps its operators for life.
 Status MachineNode::prepare(const NodeJob& job)
 {
-    if (disk_.repository() == nullptr)
-        FS_TRY_STATUS(
-            bindRepository(disk_, options_.dataDirectory, job.repository, options_.cluster));
+    FS_CHECK(disk_.repository() != nullptr);
     FS_TRY(compiled_, compileJob(job.schema));
     witness_->clear();
     WitnessSlot* const slot = &witness_->slot(options_.id);

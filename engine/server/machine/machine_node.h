@@ -22,7 +22,6 @@ public:
     struct Options {
         NodeId id;
         std::string dataDirectory;  // of the node alone
-        std::uint64_t cluster = 0;
         LogSink log;
         // Both may be empty, and are called on the node's strand.
         std::function<void(NodeOptions&)> adjust = {};

@@ -3,7 +3,6 @@
 #include "engine/common/model/status/commit_latency.h"
 #include "ui/bridge/commands/checkpoint_effect.h"
 #include "engine/common/model/status/machine_silence.h"
-#include "engine/common/model/scaling/failover_times.h"
 #include "ui/bridge/health/diagnosis_texts.h"
 #include "ui/bridge/partition_texts.h"
 #include "ui/bridge/health/quorum.h"
@@ -262,18 +261,6 @@ void addRejected(const SourceSnapshot& source, std::vector<HealthPart>& parts)
                         "Streams tab shows the reasons.")});
 }
 
-// The engine of an undivided cluster estimates only the restore by a running worker. The loss of
-// the leader also takes an election and a new worker, which fetches the state.
-std::int64_t leaderLossMs(const ClusterSnapshot& snapshot)
-{
-    if (snapshot.machines.empty() || !snapshot.partitions.empty()) return 0;
-    std::uint64_t bytes = 0;
-    for (const NodeSnapshot& node : snapshot.nodes)
-        bytes = std::max(bytes, node.residentBytes + node.spilledBytes);
-    return kLeaderElectionMs + kWorkerStartMs
-           + static_cast<std::int64_t>(bytes / kFetchedBytesPerMs);
-}
-
 // Of the newest machine failure that interrupted the job; 0 if there was none.
 std::int64_t measuredRecoveryMs(const ClusterSnapshot& snapshot)
 {
@@ -295,7 +282,7 @@ void addWorstDeath(const ClusterSnapshot& snapshot, const HealthLimits& limits,
             slowest = &shard;
     }
     if (slowest == nullptr || slowest->recoveryEstimateMs <= 0) return;
-    std::int64_t estimateMs = slowest->recoveryEstimateMs + leaderLossMs(snapshot);
+    std::int64_t estimateMs = slowest->recoveryEstimateMs;
     for (const PartitionSnapshot& partition : snapshot.partitions)
         estimateMs = std::max(estimateMs, partition.recoveryEstimateMs);
     QString text = tr("worst-case recovery: %1").arg(formatMillis(static_cast<double>(estimateMs)));

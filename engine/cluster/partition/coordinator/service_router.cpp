@@ -49,7 +49,7 @@ void ServiceRouter::take(const std::string& sender, const SharedBytes& bytes)
     auto* const routed = message.ok() ? std::get_if<Routed>(&message->body) : nullptr;
     const Machine* const machine = machineNamed(door_.roster(), sender);
     if (routed == nullptr || machine == nullptr) return;
-    const bool mayWork = machine->is(MachineRole::kNode);
+    const bool mayWork = machine->is(MachineRole::kEdge) || machine->is(MachineRole::kNode);
     const bool mayBe =
         routed->from.partition != kNoPartition
             ? mayWork

@@ -8,6 +8,5 @@ inline constexpr std::int64_t kLeaderElectionMs = 900;
 // Until a lost machine's partitions have new owners. An election runs during the detection.
 inline constexpr std::int64_t kMachineLossMs = 1300;
 inline constexpr std::int64_t kWorkerStartMs = 400;
-inline constexpr std::uint64_t kFetchedBytesPerMs = 40'000;
 
 }  // namespace foreshard

@@ -28,23 +28,20 @@ Result<std::unique_ptr<WorkerNode>> WorkerNode::open(const EngineHostOptions& en
 {
     std::unique_ptr<WorkerNode> made(new WorkerNode);
     WorkerNode& self = *made;
-    Machine machine = options.here.self;
-    const Roster& roster = options.here.roster;
-    self.id_ = machine.node;
+    self.id_ = options.here.self.node;
     self.standby_ = engine.control.standby;
     self.disk_->keepPrivate(options.machineData);
     self.disk_->useRepository(compressingCheckpoints(std::move(options.repository), *self.disk_));
     self.disk_->startThreads();
     self.wires_ = std::make_shared<ZmqNetwork>(engine.security);
     CrashHandler::install({});
-    MachineNode::Options node{self.id_, engine.control.dataDirectory, roster.cluster,
-                              engine.control.log};
+    MachineNode::Options node{self.id_, engine.control.dataDirectory, engine.control.log};
     node.adjust = nodeAdjustment(engine);
     node.failed = std::move(options.failed);
     FS_TRY(self.node_, MachineNode::open(*self.disk_, self.random_, std::move(node)));
     self.meter_.watch(self.node_->strand());
     WorkerSeat seat{Env{self.strand_, *self.disk_, *self.wires_, self.random_}, services,
-                    engine.edge.partition.index, std::move(machine), self.node_->marks()};
+                    engine.edge.partition.index, options.here.self, self.node_->marks()};
     seat.beginNode = [&self](NodeStart start) {
         self.hasBegun_ = true;
         self.node_->begin(self.links_->nodeDoor(), std::move(start));
