@@ -4,7 +4,6 @@
 
 namespace foreshard {
 
-inline constexpr std::int64_t kLeaderElectionMs = 900;
 // Until a lost machine's partitions have new owners. An election runs during the detection.
 inline constexpr std::int64_t kMachineLossMs = 1300;
 inline constexpr std::int64_t kWorkerStartMs = 400;
