@@ -20,7 +20,7 @@ DRILLS = ("--nodes 3 --shards 2 --policy fixed:40 --segment-bytes 16384 "
           "--drill move:60 --drill kill-node:150")
 BUSY = f"{DRILLS} --rate 1000"
 # tst_migration and tst_reprocess cover these.
-ELSEWHERE = ("migration.", "change.")
+ELSEWHERE = ("migration.", "change.", "conversion.")
 # Only the first start creates folders and sink files.
 FIRST_START = ("folder.create.", "create.")
 # The job has 12 shards, so this pass is not one of those that start them.

@@ -336,7 +336,7 @@ class Catalog(CatalogTest):
             [(1, "created", 1), (2, "other options", 1), (3, "replaced by a new job", 2),
              (4, "replaced by a new job", 1)])
         self.assertIn("CREATE OR REPLACE",
-                      self.ctl("--job", "total", "job", "repartition", 2).stderr)
+                      self.ctl("--job", "total", "job", "roll-back", 2).stderr)
         self.assert_fails("42809", "SHOW VERSIONS t")
 
     def test_a_replaced_sink_rewrites_its_destination_only_when_asked_to(self):

@@ -120,9 +120,8 @@ Result<ClusterChange::Options> changeOptionsOf(const JobDeployment& job)
     InitFlags& flags = options.flags;
     flags.folder = job.folder;
     flags.configFile = [] { return std::string(); };
-    flags.roster.partitions = command.action == JobAction::kRescale
-                                  ? command.partitions
-                                  : partitionCountOf(job.here.roster);
+    flags.roster.partitions =
+        command.action == JobAction::kRescale ? command.partitions : job.here.roster.partitions;
     FS_TRY(flags.settings, wantedSettings(job));
     if (command.action == JobAction::kRollBack) {
         FS_TRY(const RunWords target, runWordsOf(request.target.settings));
@@ -166,7 +165,7 @@ Status JobDeployment::apply() const
 Status JobDeployment::deleteExpiredGeneration() const
 {
     const StoredVersion& version = request.expired;
-    // The names of an undivided job's streams differ.
+    // A version from before the conversion of its cluster has left no savepoint.
     if (version.shown.partitions == 0) return {};
     NextGeneration old;
     old.roster = rosterOfVersion(here.roster, version);
