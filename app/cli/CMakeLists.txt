@@ -1,6 +1,6 @@
 add_executable(foreshard main.cpp backtest_command.cpp cluster/backup_command.cpp cluster/cluster_command.cpp cluster/cluster_up_command.cpp command_tree.cpp crash_points_command.cpp
-    ctl/ctl_client.cpp ctl/ctl_command.cpp data_commands.cpp deadletter_command.cpp run/dry_run_json.cpp error_lines.cpp cluster/cluster_change.cpp history_command.cpp key_commands.cpp locate_command.cpp
-    compare_command.cpp compared_table.cpp ctl/ctl_drill.cpp ctl/ctl_job_command.cpp ctl/ctl_on_call.cpp cluster/cluster_recovery.cpp cluster/cluster_status.cpp cluster/settings_command.cpp cluster/job_deployment.cpp cluster/job_task_command.cpp
+    ctl/ctl_client.cpp ctl/ctl_command.cpp data_commands.cpp deadletter_command.cpp run/dry_run_json.cpp error_lines.cpp history_command.cpp key_commands.cpp locate_command.cpp
+    compare_command.cpp compared_table.cpp ctl/ctl_drill.cpp ctl/ctl_job_command.cpp ctl/ctl_on_call.cpp cluster/cluster_recovery.cpp cluster/cluster_status.cpp cluster/settings_command.cpp cluster/job_task_command.cpp
     manual_commands.cpp cluster/member_command.cpp moment.cpp past_moment.cpp run/pg_listen.cpp pg_slots_command.cpp predict_commands.cpp run/predictor_watch.cpp
     produce_command.cpp progress_line.cpp rehearse_command.cpp reject_commands.cpp set_aside_command.cpp ctl/reply_output.cpp run/reprocess.cpp run/retry.cpp run/run_command.cpp run/run_progress.cpp
     cluster/invite_command.cpp origin.cpp cluster/restore_command.cpp run/run_edit.cpp run/run_settings.cpp cluster/serve_command.cpp ctl/silence_advice.cpp sink_command.cpp run/source_verdict.cpp terminal.cpp usage_advice.cpp why_command.cpp)

@@ -148,7 +148,7 @@ Result<ResinkReport> resinkDirectoryOrCluster(const PartitionResink& request)
         std::filesystem::absolute(request.options.data, unknown).lexically_normal()};
     if (const Result<Membership> here = folder.read(); here.ok()) {
         if (isUndivided(here->roster)) return checkIsConverted(here->roster).error();
-        FS_TRY(const RunWords words, runWordsOf(here->roster.settings));
+        FS_TRY(const RunWords words, decodeSettings(here->roster.settings));
         FS_TRY(const auto broker, PrivateBroker::keepRunning(folder.path));
         return resinkPartitions(folder, *here, words, request);
     }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <iterator>
 
 namespace foreshard {
 namespace {
@@ -76,53 +77,48 @@ void ConfigFile::check(const std::string& section, const std::string& key, const
                                 : "a whole number"));
 }
 
-std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
+std::vector<CLI::ConfigItem> ConfigFile::itemsOf(const std::vector<ConfigEntry>& entries) const
 {
-    std::vector<CLI::ConfigItem> entries;
-    std::string section;
-    std::string said;
-    std::string raw;
+    std::vector<CLI::ConfigItem> items;
     CLI::ConfigItem ofSources{{"run"}, "set", {}};  // NAME.key = "customer"
-    for (int number = 1; std::getline(input, raw); ++number) {
-        const Result<ConfigLine> line = parseConfigLine(raw, number);
-        if (!line.ok()) throw ConfigRefusal(line.error());
-        if (!line->section.empty()) {
-            section = line->section;
-            if (commandOf(app_, section) == nullptr)
-                refuse({number}, "there is no command [" + section + "]");
-        }
-        const std::string& key = line->key;
+    for (const auto& [section, key, value, line, lastLine] : entries) {
+        if (!section.empty() && commandOf(app_, section) == nullptr)
+            refuse({line}, "there is no command [" + section + "]");
         if (key.empty()) continue;
         const bool ofSource = section == "run" && isOfSource(key, *commandOf(app_, section));
-        const ConfigPlace place{number, key};
-        const Value& value = line->value;
         if (ofSource || (section == "run" && key == "set")) {
             for (const std::string& text : value.texts)
-                said += " "
-                        + unlessSecret(
-                            ofSources.inputs.emplace_back(ofSource ? key + '=' + text : text));
+                ofSources.inputs.push_back(ofSource ? key + '=' + text : text);
             continue;
         }
+        const ConfigPlace place{line, key};
         check(section, key, value, place);
-        CLI::ConfigItem item;
+        places_[key] = place;
+        CLI::ConfigItem& item = items.emplace_back();
         if (!section.empty()) item.parents = {section};
         item.name = key;
         item.inputs = value.texts;
-        const bool twice = std::any_of(entries.begin(), entries.end(), [&](const auto& other) {
-            return other.name == item.name && other.parents == item.parents;
-        });
-        if (twice) refuse(place, "the setting appears twice");
-        places_[key] = place;
-        said += " " + key + "=";
-        for (const std::string& text : value.texts)
-            said += (said.back() == '=' ? "" : ",")
-                    + (key == "alert-to" ? "(secret)" : unlessSecret(text));
-        entries.push_back(std::move(item));
     }
-    if (!ofSources.inputs.empty()) entries.push_back(ofSources);
-    if (manner_ == Manner::kSays)
-        std::fprintf(stderr, "foreshard: configured:%s\n", printable(said).c_str());
-    return entries;
+    if (!ofSources.inputs.empty()) items.push_back(ofSources);
+    return items;
+}
+
+std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
+{
+    const auto entries = parseConfig(std::string(std::istreambuf_iterator<char>(input), {}));
+    if (!entries.ok()) throw ConfigRefusal(entries.error());
+    std::vector<CLI::ConfigItem> items = itemsOf(*entries);
+    std::string said;
+    for (const CLI::ConfigItem& item : items) {
+        const bool ofSources = item.name == "set";
+        if (!ofSources) said += " " + item.name + "=";
+        for (const std::string& text : item.inputs) {
+            said += ofSources ? " " : said.back() == '=' ? "" : ",";
+            said += item.name == "alert-to" ? "(secret)" : unlessSecret(text);
+        }
+    }
+    std::fprintf(stderr, "foreshard: configured:%s\n", printable(said).c_str());
+    return items;
 }
 
 std::optional<Error> ConfigFile::locate(const Error& error) const

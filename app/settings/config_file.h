@@ -1,10 +1,9 @@
 #pragma once
-// The file behind --config: a strict subset of TOML. A [section] per command, in it `name = value`
-// with the flag's long name: strings, whole numbers, true and false, and lists of strings on one
-// line. What is not understood in it is refused with line and key, never skipped; what is, is said
+// The TOML file behind --config. A [section] per command, in it `name = value` with the flag's long
+// name. What is not understood in it is refused with line and key, never skipped; what is, is said
 // on standard error, because a changed byte may be another sound value. A flag on the command line
 // counts more.
-#include "engine/server/config/config_line.h"
+#include "app/settings/config_text.h"
 
 #include <CLI/CLI.hpp>
 #include <istream>
@@ -28,19 +27,14 @@ struct ConfigRefusal final : CLI::ConfigError {
 
 class ConfigFile final : public CLI::Config {
 public:
-    enum class Manner {
-        kSays,
-        kSilent  // it was said when the file was read first
-    };
     // `app` outlives this.
-    explicit ConfigFile(const CLI::App& app, Manner manner = Manner::kSays)
-        : app_(app), manner_(manner)
-    {
-    }
+    explicit ConfigFile(const CLI::App& app) : app_(app) {}
 
     std::string to_config(const CLI::App*, bool, bool, std::string) const override { return {}; }
     // Throws ConfigRefusal: "line 3, key 'nodes': ...".
     std::vector<CLI::ConfigItem> from_config(std::istream& input) const override;
+    // The same for a parsed file, without the line on standard error.
+    std::vector<CLI::ConfigItem> itemsOf(const std::vector<ConfigEntry>& entries) const;
 
     // The error with its line and key, if it names a flag that this file has set.
     std::optional<Error> locate(const Error& error) const;
@@ -51,7 +45,6 @@ private:
                const ConfigPlace& place) const;
 
     const CLI::App& app_;
-    Manner manner_;
     mutable std::map<std::string, ConfigPlace> places_;  // by key
 };
 

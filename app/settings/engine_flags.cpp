@@ -4,6 +4,7 @@
 #include "app/settings/row_options.h"
 #include "engine/common/model/byte_size.h"
 #include "engine/connectors/source/shop_script.h"
+#include "engine/server/config/stored_settings.h"
 
 #include <algorithm>
 #include <charconv>
@@ -164,14 +165,9 @@ void addAlertOptions(CLI::App& command, AlertWords& words)
 
 std::string bytesOfSize(const std::string& size)
 {
-    std::string bytes = size;
-    try {
-        const CLI::AsSizeValue convert(false);
-        convert(bytes);
-    } catch (const CLI::ValidationError&) {
-        throw CLI::ValidationError("'" + size + "' is not a whole size such as 1536MB or 2GB");
-    }
-    return bytes;
+    if (const std::optional<std::uint64_t> bytes = parseMemorySize(size))
+        return std::to_string(*bytes);
+    throw CLI::ValidationError("'" + size + "' is not a whole size such as 1536MB or 2GB");
 }
 
 // What lies on the disk, and for how long.

@@ -20,7 +20,7 @@ target_link_libraries(fs_fuzz_targets
     PUBLIC fs_fuzz_stage_targets fs_fuzz_editor_target
     PRIVATE fs_engine_cluster_overview fs_engine_operator_user fs_engine_repository
     PRIVATE fs_common fs_engine_archive fs_engine_box fs_engine_checkpoint fs_engine_cluster fs_engine_control_log fs_engine_correlation
-        fs_engine_cluster_history fs_engine_encoding_messages fs_engine_postgres_decoding fs_engine_source fs_engine_node fs_engine_parquet fs_engine_predict_training fs_server_diagnosis fs_server_token fs_server_pgwire fs_server_tables CLI11::CLI11)
+        fs_engine_cluster_history fs_engine_encoding_messages fs_engine_postgres_decoding fs_engine_source fs_engine_node fs_engine_parquet fs_engine_predict_training fs_server_diagnosis fs_server_token fs_server_pgwire fs_server_tables fs_app_config_text fs_server_text_settings)
 
 # The programs NAME and NAME_corpus, for the targets that the C++ function `targets` returns.
 function(fs_add_fuzzer name targets library)

@@ -1,4 +1,6 @@
 // Streams, options, the configuration file and the model's manifest.
+#include "app/settings/config_text.h"
+#include "engine/server/config/text_settings.h"
 #include "engine/server/machine/token.h"
 #include "engine/common/base/check.h"
 #include "engine/common/base/crc32c.h"
@@ -13,12 +15,10 @@
 #include "tests/engine/connectors/source/same_records.h"
 #include "tests/fuzz/fuzz_target.h"
 
-#include <CLI/CLI.hpp>
 #include <algorithm>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
-#include <sstream>
 
 namespace foreshard::fuzz {
 namespace {
@@ -222,20 +222,19 @@ std::vector<Bytes> jobSeeds()
             "CASE WHEN \"v\" IS NULL THEN date(t, 'unixepoch') ELSE substr(k, 1) || '.' END"};
 }
 
-// main() catches CLI::Error alone, so anything else that comes out is a finding.
 void runConfig(BytesView input)
 {
-    try {
-        std::istringstream stream{std::string(input)};
-        static_cast<void>(CLI::ConfigTOML().from_config(stream));
-    } catch (const CLI::Error&) {
-        return;  // refused with a message
-    }
+    static_cast<void>(readTextSettings(input));
+    const Result<std::vector<ConfigEntry>> entries = parseConfig(input);
+    if (!entries.ok()) return;
+    for (const ConfigEntry& entry : *entries)
+        FS_CHECK(entry.line >= 1 && entry.lastLine >= entry.line);
 }
 
 std::vector<Bytes> configSeeds()
 {
     return {"[run]\nsource = \"csv:a.csv\"\nshards = 8\ndrill = [\"move:100\", 'kill-node:50']\n",
+            "[run]\nb.key = 'k'\n#rewrites=7\n#stored-plan=0a1b\n#rules=2",
             "# comment\nrun.nodes=3\n[simulate]\nseed = 1..5\n[[a.b]]\nx=\"\"\"\ny\n\"\"\"\n"};
 }
 

@@ -32,7 +32,7 @@ Status backUpTheCluster(const BackupFlags& flags)
     request.folder = {flags.data};
     FS_TRY(request.here, request.folder.read());
     if (!request.here.roster.settings.empty()) {
-        FS_TRY(request.words, runWordsOf(request.here.roster.settings));
+        FS_TRY(request.words, decodeSettings(request.here.roster.settings));
     }
     request.to = flags.backup;
     request.stops = flags.stops;

@@ -6,6 +6,8 @@
 #include "app/cli/commands.h"
 #include "app/cli/origin.h"
 #include "app/cli/run/run_settings.h"
+#include "app/cli/run/source_verdict.h"
+#include "engine/server/host/pipeline_options.h"
 #include "engine/server/machine/cluster_client.h"
 #include "engine/server/machine/machine_setup.h"
 #include "engine/server/machine/take_over.h"
@@ -13,13 +15,11 @@
 #include "engine/server/partition/server_trials.h"
 #include "app/settings/add_option.h"
 #include "app/settings/config_file.h"
-#include "engine/server/config/config_line.h"
 #include "engine/common/base/hex.h"
 #include "engine/connectors/broker/logs/open_logs.h"
 #include "engine/cluster/membership/format_policy.h"
 #include "engine/connectors/drivers/sinks.h"
 #include "engine/cluster/membership/roster_core.h"
-#include "engine/connectors/parquet/parquet_library.h"
 #include "engine/job/migration/migration.h"
 #include "engine/common/env/real/files/directory_owner.h"
 #include "engine/common/env/real/files/lock_probe.h"
@@ -202,7 +202,7 @@ Status checkBroker(const Roster& roster)
 
 Status checkClusterWithoutJob(const InitFlags& flags)
 {
-    FS_TRY(const RunWords words, runWordsOf(flags.roster.settings).during(flags.configFile()));
+    FS_TRY(const RunWords words, decodeSettings(flags.roster.settings));
     if (words.hasSql() || !words.source.empty() || !flags.from.empty() || holdsRun(flags.folder))
         return Error{Errc::kInvalid, "--no-job conflicts with the given job: remove one of them"};
     return {};
@@ -217,6 +217,23 @@ Result<EngineHostOptions> optionsOfSettings(const InitFlags& flags, const Roster
         words.security.keys = flags.folder.keys().path;
     }
     return partitionedJobOptions(words, roster);
+}
+
+Status checkFewRejects(const SourceSnapshot& source)
+{
+    if (RejectLimit().check(source, true).ok()) return {};
+    return Error{Errc::kInvalid,
+                 "the new job rejects " + std::to_string(source.recordsRejected)
+                     + " rows, the first because: " + rejectReasonText(source.firstReject.reason)}
+        .withAdvice("correct the job");
+}
+
+Status storePlan(Roster& roster, const std::string& plan)
+{
+    FS_TRY(RunWords words, decodeSettings(roster.settings));
+    words.storedPlan = plan;
+    roster.settings = encodeSettings(std::move(words));
+    return {};
 }
 
 Status init(ClusterFlags& flags) { return initCluster(flags, flags.dryRun); }
@@ -381,65 +398,40 @@ bool takesOverRun(const InitFlags& flags)
            && (flags.saved ? flags.saved->partitions == 0 : holdsRun(flags.folder));
 }
 
-// A cluster keeps its key and columns for life, and a wrong one would end every leader.
-Status tryFirstRows(const StreamSchema& schema)
-{
-    constexpr std::size_t kBytes = 64U << 10U;
-    FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
-    std::error_code unknown;
-    if (!columnarSources(schema).empty()) {
-        FS_TRY_STATUS(parquetLibrary());
-        return {};
-    }
-    if (sourceOfKind(schema, SourceKind::kServer) || sourceOfKind(schema, SourceKind::kPushed))
-        return {};
-    if (uri.kind != SourceKind::kFile || !std::filesystem::is_regular_file(uri.path, unknown))
-        return {};
-    PosixDisk disk;
-    StoredStream stored;
-    const Status read = [&]() -> Status {
-        FS_TRY(const std::unique_ptr<Source> source,
-               openSource(schema, disk, {}, 0, &stored, false));
-        FS_TRY_STATUS(source->read(kBytes, {}));
-        return {};
-    }();
-    return !read.ok() && read.error().code == Errc::kInvalid ? read : Status{};
-}
-
 Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster)
 {
-    std::vector<std::string> unused;
-    FS_TRY_STATUS(runWordsOf(roster.settings, &unused).during(flags.configFile()));
-    for (const std::string& key : unused)
-        say("'" + key + "' in [run] does not apply to a cluster and is ignored", Tone::kWarning);
     FS_TRY(EngineHostOptions options, optionsOfSettings(flags, roster));
-    if (std::ranges::any_of(sinkSettingsOf(options).sinks, isOnDisk))
-        say("the sink is a file: every machine must reach it at the same path", Tone::kWarning);
+    warnOfFileSinks(options, changeHostOf(flags.folder).warn);
     return options;
 }
 
-// Lines of other sections stay, empty, so that messages name the right ones.
+ChangeHost changeHostOf(const MachineFolder& folder)
+{
+    return {[](const std::string& text) { say(text); },
+            [](const std::string& text) { say(text, Tone::kWarning); },
+            std::bind_front(askLeaderThrough, folder), checkFewRejects};
+}
+
 Result<Bytes> readJobSettings(const InitFlags& flags)
 {
-    if (!flags.settings.empty()) return flags.settings;
-    const std::string path = flags.configFile();
-    if (flags.roster.awaitsJob && !flags.hasSettings()) return Bytes("[run]") + kNoJobLine;
-    const Bytes sql =
-        flags.sql.empty()
-            ? ""
-            : "[run]\n" + formatConfigLine("sql", {ConfigValue::Kind::kString, {flags.sql}});
-    if (path.empty() && !sql.empty()) return withSqlText(sql);
-    if (path.empty())
-        return Error{Errc::kInvalid,
-                     "no job is configured: pass --config FILE, with the flags of `foreshard run` "
-                     "in its [run] section, or --sql FILE"};
-    FS_TRY(const Bytes settings, readRunSection(path));
-    return withSqlText(settings + sql + (flags.roster.awaitsJob ? kNoJobLine : ""));
+    if (!flags.roster.awaitsJob && !flags.hasSettings()) return noJobConfigured();
+    std::vector<std::string> unused;
+    FS_TRY(RunWords words,
+           readConfiguredJob(flags.configFile(), flags.sql, flags.roster.awaitsJob, &unused));
+    for (const std::string& key : unused)
+        say("'" + key + "' in [run] does not apply to a cluster and is ignored", Tone::kWarning);
+    if (words.hasSql()) {
+        // The other machines do not have the file.
+        FS_TRY(const std::string text, sqlTextOf(words));
+        FS_TRY(words.sql, sqlToStore(text));
+        words.sqlFile.clear();
+    }
+    return encodeSettings(std::move(words));
 }
 
 Result<RunWords> jobWordsOf(const InitFlags& flags, const Bytes& settings)
 {
-    FS_TRY(RunWords words, runWordsOf(settings).during(flags.configFile()));
+    FS_TRY(RunWords words, decodeSettings(settings));
     words.previousPlan = flags.previousPlan;
     return words;
 }
@@ -459,7 +451,6 @@ Status openSavedJob(InitFlags& flags)
 Result<EngineHostOptions> planCluster(InitFlags& flags)
 {
     Roster& blank = flags.roster;
-    blank.settings += kCurrentRulesLine;
     blank.cluster = SystemRandom().next() | 1U;
     blank.sinkSecret = newSinkSecret();
     if (blank.awaitsJob) FS_TRY_STATUS(checkClusterWithoutJob(flags));
@@ -474,12 +465,12 @@ Result<EngineHostOptions> planCluster(InitFlags& flags)
     FS_TRY(const auto plan,
            flags.saved ? planToContinue(*flags.saved, engine.edge.schema, divided) : Bytes());
     if (!plan.empty()) {
-        addStoredPlan(blank.settings, plan);
+        FS_TRY_STATUS(storePlan(blank, plan));
         FS_TRY(engine, optionsOfSettings(flags, blank));
     }
     if (!holdsRun(flags.folder)) FS_TRY_STATUS(tryFirstRows(engine.edge.schema));
     FS_TRY(const JobDescription job, describeJob(engine.edge.schema));
-    if (!job.storedPlan.empty()) addStoredPlan(blank.settings, job.storedPlan);
+    FS_TRY_STATUS(storePlan(blank, job.storedPlan));
     if (!flags.saved && !holdsRun(flags.folder)) FS_TRY_STATUS(checkUnusedSinkFiles(engine, blank));
     for (const SinkUri& sink : sinkSettingsOf(engine).sinks)
         if (const auto warning = relativeSinkWarning(sink)) say(*warning, Tone::kWarning);

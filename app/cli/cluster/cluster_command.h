@@ -1,6 +1,6 @@
 #pragma once
 // The steps of `foreshard cluster init`, which `start` and `restore` take too.
-#include "engine/server/generation/generation_switch.h"
+#include "engine/server/generation/cluster_change.h"
 #include "engine/server/host/engine_host.h"
 #include "engine/server/machine/machine_folder.h"
 #include "engine/server/services/private_broker.h"
@@ -26,7 +26,6 @@ struct InitFlags {
     std::string roles;
     Roster roster;  // where things are
     std::string sql;
-    Bytes settings;                          // if set, replaces --sql and --config
     std::string from;                        // a backup, a run or a machine
     std::shared_ptr<SavedJob> saved;         // set by openSavedJob() if the cluster continues a job
     std::string previousPlan;                // see RunWords
@@ -38,7 +37,7 @@ struct InitFlags {
     bool hasWatchedSinks = false;  // for a job that still writes them
     std::function<std::string()> configFile;
 
-    bool hasSettings() const { return !settings.empty() || !sql.empty() || !configFile().empty(); }
+    bool hasSettings() const { return !sql.empty() || !configFile().empty(); }
 };
 
 // Of `cluster settings`.
@@ -54,7 +53,7 @@ struct FoundedCluster {
     std::string token;
 };
 
-// The job of --config and --sql, for Roster::settings.
+// The job of --config and --sql, for Roster::settings. Warns of settings that have no effect.
 Result<Bytes> readJobSettings(const InitFlags& flags);
 // Of settings that readJobSettings() has returned.
 Result<RunWords> jobWordsOf(const InitFlags& flags, const Bytes& settings);
@@ -91,12 +90,11 @@ Result<Roster> continueSavedJob(const InitFlags& flags, const EngineHostOptions&
 // Prints what a restore would mean for each sink. REQUIRES: flags.saved.
 Status previewRestore(const InitFlags& flags, const EngineHostOptions& engine);
 
-// The engine's options for the roster's settings. Warns of those that have no effect.
+// The engine's options for the roster's settings.
 Result<EngineHostOptions> checkSettings(const InitFlags& flags, const Roster& roster);
 Status changeClusterSettings(const InitFlags& flags, const GenerationFlags& asked,
                              const Membership& here, Nanos patience);
-// kInvalid: the first rows of a file do not fit the job.
-Status tryFirstRows(const StreamSchema& schema);
+ChangeHost changeHostOf(const MachineFolder& folder);
 // Sends a command through the running machine. A refusal is an error.
 Result<CommandReply> askLeaderThrough(const MachineFolder& folder, const Command& command);
 

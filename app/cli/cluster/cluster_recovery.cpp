@@ -68,7 +68,7 @@ Result<Roster> rosterToRecover(const InitFlags& flags)
             Tone::kWarning);
     FS_TRY_STATUS(checkRecoverable(flags, lost));
     FS_TRY_STATUS(checkIsDown(survivor, lost));
-    FS_TRY(const RunWords words, runWordsOf(lost.settings));
+    FS_TRY(const RunWords words, decodeSettings(lost.settings));
     for (std::uint32_t i = 0; i < lost.partitions; ++i)
         FS_TRY_STATUS(restoreCopy(survivor, lost, words, i, Reading::kState));
     lost.machines.clear();

@@ -38,7 +38,7 @@ std::string healthOf(const ClusterSnapshot& snapshot)
 
 Result<StorageBounds> storageBoundsOf(const Roster& roster)
 {
-    FS_TRY(const RunWords words, runWordsOf(roster.settings));
+    FS_TRY(const RunWords words, decodeSettings(roster.settings));
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, roster));
     return StorageBounds::of(job.edge, roster);
 }

@@ -124,10 +124,9 @@ Status checkResumable(const UpFlags& flags, const LocalFolder& folder,
     if (!wanted.checkpoints.empty() && wanted.checkpoints != roster.checkpoints)
         return refusal("other checkpoint storage", "--checkpoints");
     if (wanted.settings.empty() || wanted.awaitsJob) return {};
-    FS_TRY(const RunWords words, runWordsOf(roster.settings));
-    Bytes given = wanted.settings + kCurrentRulesLine;
-    if (!words.storedPlan.empty()) addStoredPlan(given, words.storedPlan);
-    if (given == roster.settings) return {};
+    FS_TRY(const RunWords words, decodeSettings(roster.settings));
+    FS_TRY(RunWords given, decodeSettings(wanted.settings));
+    if (differingSettings(words, std::move(given)).empty()) return {};
     return refusal("a different job or different settings", "--sql and --config");
 }
 
@@ -135,7 +134,7 @@ Status checkResumable(const UpFlags& flags, const LocalFolder& folder,
 // the variable for its password, a worker that reports the same error will never start.
 bool isInvalidHere(const Roster& roster, const std::string& problem)
 {
-    const Result<RunWords> words = runWordsOf(roster.settings);
+    const Result<RunWords> words = decodeSettings(roster.settings);
     if (roster.awaitsJob || !words.ok()) return false;
     const auto options = partitionedJobOptions(*words, roster);
     return !options.ok() && options.error().code == Errc::kInvalid

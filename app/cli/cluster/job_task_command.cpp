@@ -1,5 +1,5 @@
 // `foreshard cluster task`: the process in which a machine runs a client's ManageJobCommand.
-#include "app/cli/cluster/job_deployment.h"
+#include "app/cli/cluster/cluster_command.h"
 #include "app/cli/commands.h"
 #include "app/cli/run/run_settings.h"
 #include "app/settings/add_option.h"
@@ -13,6 +13,7 @@
 #include "engine/server/backup/cluster_backup.h"
 #include "engine/server/deploy/job_manager.h"
 #include "engine/server/deploy/task_folder.h"
+#include "engine/server/generation/job_deployment.h"
 #include "engine/server/machine/machine_setup.h"
 #include "engine/server/sql/login_files.h"
 
@@ -41,8 +42,8 @@ Result<ClusterBackup> savepointRequest(const JobDeployment& job)
     ClusterBackup request;
     request.folder = job.folder;
     request.here = job.here;
-    FS_TRY(request.words, runWordsOf(job.here.roster.settings));
-    request.ask = std::bind_front(askLeaderThrough, job.folder);
+    FS_TRY(request.words, decodeSettings(job.here.roster.settings));
+    request.ask = job.host.ask;
     request.say = request.sayProgress = job.say;
     return request;
 }
@@ -110,6 +111,7 @@ Result<JobReport> runJobTask(const TaskFolder& folder, const std::string& jobDat
     JobDeployment job;
     job.folder = {folder.machineData};
     if (!jobData.empty()) job.folder = {jobData, folder.machineData};
+    job.host = changeHostOf(job.folder);
     const pid_t serve = ::getppid();
     FS_TRY(job.request, folder.takeRequest());
     const JobAction action = job.request.command.action;

@@ -50,7 +50,7 @@ Status printRestorePlan(const RestorePlan& plan)
 Result<SinkRestore> examineRestore(const InitFlags& flags, const EngineHostOptions& engine,
                                    bool expectsStoppedJob)
 {
-    FS_TRY(const RunWords words, runWordsOf(flags.roster.settings));
+    FS_TRY(const RunWords words, decodeSettings(flags.roster.settings));
     FS_TRY(std::vector<std::string> sources, sourceUrisOf(words));
     return SinkRestore::examine({flags.saved,
                                  sinkSettingsOf(engine).sinks,
@@ -135,8 +135,7 @@ Status findStatements(InitFlags& job)
 {
     if (!job.sql.empty()) return {};
     if (job.hasSettings()) {
-        FS_TRY(const Bytes settings, readRunSection(job.configFile()));
-        FS_TRY(const RunWords words, runWordsOf(settings + kNoJobLine).during(job.configFile()));
+        FS_TRY(const RunWords words, readConfiguredJob(job.configFile(), {}, true));
         if (words.hasSql() || !words.source.empty()) return {};
     }
     std::error_code unknown;
@@ -169,7 +168,7 @@ Status checkSinksContinue(const InitFlags& flags, const EngineHostOptions& engin
 
 Status checkInputFiles(const InitFlags& flags)
 {
-    FS_TRY(const RunWords words, runWordsOf(flags.roster.settings));
+    FS_TRY(const RunWords words, decodeSettings(flags.roster.settings));
     FS_TRY(const std::vector<std::string> sources, sourceUrisOf(words));
     for (const std::string& source : sources) {
         const Result<SourceUri> uri = parseSourceUri(source);
@@ -323,7 +322,7 @@ Result<Roster> continueSavedJob(const InitFlags& flags, const EngineHostOptions&
     first.key = toHex(newCurvePair().open);
     FS_TRY_STATUS(founded(flags.roster, first));  // checks the flags before anything changes
     if (!takesOver) FS_TRY_STATUS(flags.folder.prepare());
-    FS_TRY(const RunWords words, runWordsOf(flags.roster.settings));
+    FS_TRY(const RunWords words, decodeSettings(flags.roster.settings));
     const auto warn = [](LogLevel /*level*/, std::string_view text) { say(text, Tone::kWarning); };
     const std::string step =
         takesOver ? "cannot take over the data directory" : "cannot restore " + flags.from;

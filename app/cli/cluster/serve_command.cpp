@@ -108,12 +108,6 @@ Status serve(ServeFlags& flags)
     options.folder.path = std::filesystem::absolute(options.folder.path).lexically_normal();
     FS_TRY(std::unique_ptr<MetricsServer> metrics, MetricsServer::listen(flags.metrics));
     options.metrics = metrics.release();  // lives as long as the process
-    options.readSettings = [](const Bytes& settings) { return runWordsOf(settings); };
-    options.writeSettings = [](const Bytes& lines, const std::string& plan) {
-        Bytes settings = "[run]\n" + lines + kCurrentRulesLine;
-        if (!plan.empty()) addStoredPlan(settings, plan);
-        return settings;
-    };
     if (flags.worker) return serveWorker(std::move(options), flags);
     options.log = logFor(options.verbose, {});
     FS_TRY(std::unique_ptr<pg::Server> server, pg::Server::listen(flags.serving));

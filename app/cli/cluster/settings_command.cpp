@@ -1,5 +1,5 @@
 // `foreshard cluster settings`: translates its flags for the planner, and the plan into its words.
-#include "app/cli/cluster/cluster_change.h"
+#include "app/cli/cluster/cluster_command.h"
 #include "app/cli/commands.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/error_reason.h"
@@ -62,7 +62,19 @@ Status changeClusterSettings(const InitFlags& flags, const GenerationFlags& aske
     const ChangeRequest request{
         asked.reprocess ? Reprocessing::kAlsoIfUnchanged : Reprocessing::kForbidden, asked.fromNow,
         wanted != 0 && (wanted != present || !flags.hasSettings())};
-    ClusterChange change({flags, here, patience, asked.acceptPartial});
+    std::optional<RunWords> job;
+    if (flags.hasSettings()) {
+        FS_TRY(const Bytes settings, readJobSettings(flags));
+        FS_TRY(job, jobWordsOf(flags, settings));
+    }
+    ClusterChange change({changeHostOf(flags.folder),
+                          flags.folder,
+                          here,
+                          std::move(job),
+                          wanted,
+                          {},
+                          patience,
+                          asked.acceptPartial});
     // Repeating the command must not recompute what the edit has kept.
     if (asked.reprocess && !request.repartitions && change.wasInterrupted()) {
         FS_TRY_STATUS(printPlannedChange("resume: an interrupted command has made this change"));

@@ -518,8 +518,7 @@ Result<StreamSchema> schemaToExplain(RunWords words, const std::string& config,
     }
     if (!words.source.empty()) return streamSchema(words);
     if (words.data.empty() && !config.empty()) {
-        FS_TRY(const Bytes settings, readRunSection(config));
-        FS_TRY(const RunWords configured, runWordsOf(settings).during(config));
+        FS_TRY(const RunWords configured, readConfiguredJob(config, {}, false));
         return streamSchema(configured);
     }
     if (words.data.empty())
@@ -527,7 +526,7 @@ Result<StreamSchema> schemaToExplain(RunWords words, const std::string& config,
     if (const auto here = MachineFolder{words.data}.read();
         here.ok() && here->roster.partitions != 0) {
         if (partitions == 0) partitions = here->roster.partitions;
-        FS_TRY(const RunWords stored, runWordsOf(here->roster.settings));
+        FS_TRY(const RunWords stored, decodeSettings(here->roster.settings));
         return streamSchema(stored);
     }
     FS_TRY_STATUS(checkDataFolder(words.data));

@@ -9,35 +9,13 @@
 #include "engine/server/host/pipeline_options.h"
 #include "app/settings/add_option.h"
 #include "app/settings/config_file.h"
-#include "engine/common/base/hex.h"
 #include "engine/job/directory/unused_directory.h"
-#include "engine/query/pipeline/table/sql_words.h"
-#include "engine/query/pipeline/table/stored_plan.h"
-#include "engine/common/model/control_entry.h"
-
-#include <zstd.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
-#include <sstream>
 
 namespace foreshard {
 namespace {
-
-// Of one process, or of its end: machines have their own.
-constexpr std::array<std::string_view, 6> kOfOneProcess = {"data",       "nodes",       "members",
-                                                           "members-at", "checkpoints", "scenario"};
-constexpr std::string_view kPlanLine = "\n#stored-plan=";
-
-Bytes compressedPlan(const std::string& plan)
-{
-    constexpr int kLevel = 12;
-    Bytes frame(ZSTD_compressBound(plan.size()), '\0');
-    const std::size_t size =
-        ZSTD_compress(frame.data(), frame.size(), plan.data(), plan.size(), kLevel);
-    return ZSTD_isError(size) != 0 ? plan : frame.substr(0, size);
-}
 
 bool hasStoppedBroker(const std::string& path)
 {
@@ -48,90 +26,49 @@ bool hasStoppedBroker(const std::string& path)
     return process.ok() && !*process;
 }
 
-// A damaged plan is returned as it is, for decodePlan() to report.
-std::string planOfText(BytesView hex)
+Result<RunWords> wordsOfConfig(const Bytes& text, const std::string& sqlFile, bool mayLackJob,
+                               std::vector<std::string>* unused)
 {
-    constexpr std::uint64_t kPlanBytesMax = 64U << 20U;
-    Bytes stored = fromHex(hex);
-    const std::uint64_t size = ZSTD_getFrameContentSize(stored.data(), stored.size());
-    if (size > kPlanBytesMax) return stored;  // also if it is no zstd frame
-    std::string plan(size, '\0');
-    return ZSTD_decompress(plan.data(), size, stored.data(), stored.size()) == size ? plan : stored;
-}
-
-}  // namespace
-
-Result<RunWords> runWordsOf(const Bytes& settings, std::vector<std::string>* unused)
-{
-    CLI::App whole;  // knows every key that the file may have
+    CLI::App whole;  // knows every key that the section may have
     int exitCode = 0;
     addRunCommand(whole, exitCode);
-    const ConfigFile file(whole, ConfigFile::Manner::kSilent);
+    const ConfigFile file(whole);
     const auto refuse = [&file](const std::string& what) {
         const Error error{Errc::kInvalid, what};
         return file.locate(error).value_or(error).withAdvice("correct its [run] section");
     };
+    FS_TRY(std::vector<ConfigEntry> entries, parseConfig(text));
+    std::erase_if(entries, [](const ConfigEntry& entry) { return entry.section != "run"; });
     RunSettings wanted = {{"data", {"."}}};
     try {
-        std::istringstream text(settings);
-        for (const CLI::ConfigItem& item : file.from_config(text)) {
-            if (isEngineOption(item.name) && std::ranges::count(kOfOneProcess, item.name) == 0)
-                std::ranges::copy(item.inputs, std::back_inserter(wanted[item.name]));
+        for (const CLI::ConfigItem& item : file.itemsOf(entries)) {
+            if (isStoredSetting(item.name))
+                wanted[item.name] = item.inputs;
             else if (unused != nullptr)
                 unused->push_back(item.name);
         }
     } catch (const CLI::Error& error) {
         return refuse(error.what());
     }
-    const bool hasNoJob = settings.find(kNoJobLine) != Bytes::npos && !wanted.contains("query");
+    const bool hasSql = wanted.contains("query") || wanted.contains("sql");
+    if (hasSql && !sqlFile.empty()) return refuse("it has SQL, and --sql names other statements");
+    if (!sqlFile.empty()) wanted["sql"] = {sqlFile};
+    const bool hasNoJob = mayLackJob && !hasSql && sqlFile.empty();
     if (hasNoJob) wanted["query"] = {";"};  // the parser requires a job
     Result<RunWords> words = parseEngineOptions(wanted);
     if (!words.ok()) return refuse(words.error().message);
     if (hasNoJob) words->sql.clear();
-    words->currentRules = settings.ends_with(kCurrentRulesLine);
-    if (const std::size_t at = settings.rfind(kPlanLine); at != Bytes::npos) {
-        const BytesView rest = BytesView(settings).substr(at + kPlanLine.size());
-        words->storedPlan = planOfText(rest.substr(0, rest.find('\n')));
-    }
     return words;
 }
 
-Result<Bytes> withSqlText(const Bytes& settings)
-{
-    std::istringstream lines(settings);
-    Bytes result;
-    for (std::string line; std::getline(lines, line); result += line + '\n') {
-        const Result<ConfigLine> parsed = parseConfigLine(line, 0);
-        if (!parsed.ok() || parsed->value.texts.empty()
-            || (parsed->key != "sql" && parsed->key != "query"))
-            continue;
-        RunWords words;
-        (parsed->key == "sql" ? words.sqlFile : words.sql) = parsed->value.texts.front();
-        FS_TRY(const std::string text, sqlTextOf(words));
-        if (const std::string option = sql::optionWithPassword(text); !option.empty())
-            return Error{Errc::kInvalid, "the table option '" + option + "' contains a password: "
-                         "every machine would store it: "
-                         "write ${NAME} in its place, and set that environment "
-                         "variable on the edges"};
-        line =
-            formatConfigLine("query", {ConfigValue::Kind::kString, {sql::withoutComments(text)}});
-    }
-    return result;
-}
+}  // namespace
 
-Result<Bytes> readRunSection(const std::string& path)
+Result<RunWords> readConfiguredJob(const std::string& config, const std::string& sqlFile,
+                                   bool mayLackJob, std::vector<std::string>* unused)
 {
-    FS_TRY(const Bytes whole, PosixDisk().readWhole(path));
-    std::istringstream lines(whole);
-    Bytes settings;
-    bool inRun = false;
-    for (std::string line; std::getline(lines, line);) {
-        std::string bare = line;
-        std::erase_if(bare, [](char c) { return c == ' ' || c == '\t'; });
-        if (bare.starts_with('[')) inRun = bare.starts_with("[run]");
-        settings += (inRun ? line : "") + '\n';
-    }
-    return settings;
+    if (config.empty()) return wordsOfConfig({}, sqlFile, mayLackJob, unused);
+    FS_TRY(const Bytes text, PosixDisk().readWhole(config));
+    return wordsOfConfig(text, sqlFile, mayLackJob, unused).during(config);
 }
 
 Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, PartitionChoice partition,
@@ -167,7 +104,7 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, Partit
                      "each partition has its own stream and offsets: specify --partition with a "
                      "number from 0 to "
                          + std::to_string(count - 1)};
-    FS_TRY(const RunWords words, runWordsOf(here->roster.settings));
+    FS_TRY(const RunWords words, decodeSettings(here->roster.settings));
     FS_TRY(const std::shared_ptr<void> broker, PrivateBroker::keepRunning(folder.home()));
     auto found = copyPartitions(folder, *here, words, partition, reading);
     if (!found.ok() && found.error().code == Errc::kUnavailable && hasStoppedBroker(path))
@@ -192,23 +129,6 @@ void addJobOption(CLI::App& command, std::string& job)
 void addPartitionOption(CLI::App& command, PartitionChoice& partition)
 {
     addOption(command, "--partition N", partition, "in a partitioned cluster, read this partition");
-}
-
-Bytes withoutStoredPlan(Bytes settings)
-{
-    if (const std::size_t at = settings.rfind(kPlanLine); at != Bytes::npos)
-        settings.erase(at, settings.rfind(kCurrentRulesLine) - at);
-    return settings;
-}
-
-void addStoredPlan(Bytes& settings, const std::string& plan)
-{
-    settings = withoutStoredPlan(std::move(settings));
-    // Earlier releases read only the plain form, and refused a job for which that is too long.
-    const bool fits =
-        settings.size() + kPlanLine.size() + 2 * plan.size() < BlobWritten::kValueBytesMax;
-    const std::string text = toHex(fits ? plan : compressedPlan(plan));
-    settings.insert(settings.rfind(kCurrentRulesLine), Bytes(kPlanLine) + text + '\n');
 }
 
 }  // namespace foreshard

@@ -1,5 +1,6 @@
 #include "app/console/jobs/job_directory.h"
 
+#include "app/settings/config_text.h"
 #include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/model/job/job.h"
 #include "engine/common/model/job/job_rules.h"
@@ -10,7 +11,6 @@
 #include "engine/job/directory/source_binding.h"
 #include "engine/job/migration/migration.h"
 #include "engine/query/pipeline/table/describe_job.h"
-#include "engine/server/config/config_line.h"
 
 #include <QDir>
 #include <QRegularExpression>

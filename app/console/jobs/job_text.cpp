@@ -1,9 +1,9 @@
 #include "app/console/jobs/job_text.h"
 
+#include "app/settings/config_text.h"
 #include "engine/common/model/job/job.h"
 #include "engine/connectors/broker/broker_address.h"
 #include "engine/connectors/format/csv/dialect.h"
-#include "engine/server/config/config_line.h"
 
 #include <QRegularExpression>
 
@@ -17,23 +17,39 @@ constexpr char kJobFileVersion[] = "1";
 
 using Notes = std::map<std::string, std::string>;
 
+// A comment, a blank line, a heading, or all the lines of a setting.
 struct JobLine {
     std::string raw;
-    ConfigLine parsed;
+    ConfigEntry parsed;
     std::string section;  // that the line is in
 };
 
+QString strippedLine(const std::string& raw) { return QString::fromStdString(raw).trimmed(); }
+
 Result<std::vector<JobLine>> linesOf(std::string_view text)
 {
+    FS_TRY(const std::vector<ConfigEntry> entries, parseConfig(text));
     if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
     if (text.ends_with('\n')) text.remove_suffix(1);
     std::vector<JobLine> lines;
-    std::string section;
+    auto next = entries.begin();
+    int number = 0;
     for (const std::string_view raw : splitAt(text, '\n')) {
-        const int number = static_cast<int>(lines.size()) + 1;
-        FS_TRY(const ConfigLine parsed, parseConfigLine(std::string(raw), number));
-        if (!parsed.section.empty()) section = parsed.section;
-        lines.push_back({std::string(raw), parsed, section});
+        ++number;
+        if (!lines.empty() && number <= lines.back().parsed.lastLine) {
+            lines.back().raw.append("\n").append(raw);
+            continue;
+        }
+        JobLine line{std::string(raw), {}, lines.empty() ? "" : lines.back().section};
+        const bool hasEntry = next != entries.end() && next->line == number;
+        if (hasEntry) line.section = (line.parsed = *next++).section;
+        const QString bare = strippedLine(line.raw);
+        // The form replaces whole lines, and appends to a section.
+        if ((!hasEntry && bare.startsWith(u'[')) || (next != entries.end() && next->line == number))
+            return atConfigPlace({number}, {Errc::kInvalid,
+                                            "the console cannot edit a nested table: "
+                                            "write one `name = value` per line under [run]"});
+        lines.push_back(std::move(line));
     }
     return lines;
 }
@@ -41,8 +57,8 @@ Result<std::vector<JobLine>> linesOf(std::string_view text)
 // "# NAME: VALUE" above the first section.
 std::pair<std::string, std::string> noteOf(const JobLine& line)
 {
-    if (!line.section.empty()) return {};
-    const QString comment = QString::fromStdString(line.parsed.comment);
+    if (!line.section.empty() || !line.parsed.key.empty()) return {};
+    const QString comment = strippedLine(line.raw).mid(1);
     const QString name = comment.section(u':', 0, 0).trimmed();
     const QString value = comment.section(u':', 1).trimmed();
     return {name.toStdString(), value.toStdString()};
@@ -127,7 +143,7 @@ QString shellWord(const std::string& text)
 }
 
 // SOURCE.OPTION is short for `set`.
-ConfigLine asOption(ConfigLine line)
+ConfigEntry asOption(ConfigEntry line)
 {
     if (line.key.find('.') == std::string::npos) return line;
     for (std::string& text : line.value.texts)
@@ -144,7 +160,7 @@ Result<RunSettings> runSettingsOf(const std::string& text)
         return Error{Errc::kInvalid, "the file has no [run] section: add one"};
     RunSettings settings;
     for (const JobLine& line : lines) {
-        const ConfigLine option = asOption(line.parsed);
+        const ConfigEntry option = asOption(line.parsed);
         if (line.section != "run" || option.key.empty()) continue;
         if (option.value.kind == ConfigValue::Kind::kBool && option.value.texts[0] == "false")
             continue;
@@ -211,7 +227,7 @@ Result<QString> formatCommand(const ui::JobDraft& draft)
     QString command = QStringLiteral("foreshard run");
     for (const JobLine& line : lines) {
         if (line.section != "run") continue;
-        const ConfigLine option = asOption(line.parsed);
+        const ConfigEntry option = asOption(line.parsed);
         const QString flag = QString::fromStdString(" --" + option.key);
         for (const std::string& value : option.value.texts) {
             if (option.value.kind != ConfigValue::Kind::kBool)

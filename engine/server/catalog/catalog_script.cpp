@@ -4,6 +4,7 @@
 #include "engine/server/catalog/definitions.h"
 #include "engine/server/catalog/row_script.h"
 #include "engine/server/catalog/write_keys.h"
+#include "engine/server/config/stored_settings.h"
 #include "engine/server/tables/table_history.h"
 
 #include <map>
@@ -131,13 +132,18 @@ std::string creationScript(const JobCatalog& catalog, CatalogObject object)
     }
     std::string text = withoutVariables(createStatementOf(catalog, object)) + ";\n";
     if (isSink) text.insert(sizeof "CREATE", "OR REPLACE ");
-    if (object.kind == ObjectKind::kJob || !object.job.settings.contains("postgres-cdc"))
-        return text;
+    if (object.kind == ObjectKind::kJob || !capturesChanges(object.job)) return text;
     return "SET replaces_job = '" + std::to_string(object.job.id) + "';\n" + text
            + "SET replaces_job = '';\n";
 }
 
 }  // namespace
+
+bool capturesChanges(const CatalogJob& job)
+{
+    const Result<RunWords> words = decodeSettings(job.settings);
+    return words.ok() && words->sql.contains("postgres-cdc");
+}
 
 Status writeCatalogScript(const JobCatalog& catalog, const std::string& replica,
                           const ScriptOutput& write)

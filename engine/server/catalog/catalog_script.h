@@ -5,6 +5,9 @@
 
 namespace foreshard::catalog {
 
+// Whether the job may read the change log of a database, and so have replication slots.
+bool capturesChanges(const CatalogJob& job);
+
 using ScriptOutput = std::function<Status(BytesView)>;
 
 // All objects except the sinks. Pushed tables have their rows as of one commit. The script sets all

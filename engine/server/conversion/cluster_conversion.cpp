@@ -144,7 +144,7 @@ Result<ClusterConversion::Copied> ClusterConversion::copy(Membership here, Bytes
 Status ClusterConversion::commit(RosterKeeper& keeper)
 {
     FS_CHECK(copied_.has_value());
-    FS_TRY(const RunWords words, machine_.readSettings(keeper.roster().settings));
+    FS_TRY(const RunWords words, decodeSettings(keeper.roster().settings));
     FS_TRY(PartitionTable table, storedPartitionTable(member_.log->state()));
     if (table.rows.empty())
         table.balance = named<BalanceMode>(words.balance).value_or(BalanceMode::kOff);
@@ -162,7 +162,6 @@ Status ClusterConversion::commit(RosterKeeper& keeper)
     }
     crashPoint("conversion.table.written");
     Roster next = withOnePartition(keeper.roster(), words);
-    FS_TRY_STATUS(machine_.readSettings(next.settings));
     if (copied_->broker) copied_->broker->nameIn(next);
     if (!copied_->schema.empty()) next.runSchema = copied_->schema;
     keeper.replace(std::move(next));

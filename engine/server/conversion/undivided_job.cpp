@@ -13,13 +13,12 @@
 #include "engine/job/directory/repository_binding.h"
 #include "engine/job/generation/generation.h"
 #include "engine/job/migration/migration.h"
-#include "engine/server/config/config_line.h"
+#include "engine/server/config/stored_settings.h"
 #include "engine/server/host/engine_host.h"
 #include "engine/server/machine/checkpoint_upload.h"
 #include "engine/storage/control_log/leader_history.h"
 #include "engine/storage/control_log/single_control_log.h"
 
-#include <sstream>
 #include <unistd.h>
 
 namespace foreshard {
@@ -73,17 +72,6 @@ Result<Bytes> withoutClusterEntries(BytesView snapshot)
         return blob.key.starts_with("audit/") || blob.key == LeaderHistory::kKey;
     });
     return encodeControlSnapshot(head).append(snapshot.substr(envelope.size));
-}
-
-Bytes withRunSetting(const Bytes& settings, const std::string& key, const ConfigValue& value)
-{
-    Bytes changed = "[run]\n" + formatConfigLine(key, value) + '\n';
-    std::istringstream lines(settings);
-    for (std::string line; std::getline(lines, line);) {
-        const Result<ConfigLine> parsed = parseConfigLine(line, 1);
-        if (!parsed.ok() || parsed->key != key) changed += line + '\n';
-    }
-    return changed;
 }
 
 }  // namespace
@@ -175,13 +163,10 @@ Roster withOnePartition(Roster undivided, const RunWords& words)
     roster.plainFirstSink = true;
     roster.localAck = false;
     if (roster.runStream == 0) roster.runStream = roster.cluster;
-    if (words.policy.empty() || words.policy == "promise")
-        roster.settings = withRunSetting(roster.settings, "policy",
-                                         {ConfigValue::Kind::kString, {kUndividedPolicy}});
-    if (words.retain == 0 && words.retainAge.empty())
-        roster.settings =
-            withRunSetting(roster.settings, "retain-bytes",
-                           {ConfigValue::Kind::kNumber, {std::to_string(kUndividedRetainBytes)}});
+    RunWords kept = words;
+    if (words.policy.empty() || words.policy == "promise") kept.policy = kUndividedPolicy;
+    if (words.retain == 0 && words.retainAge.empty()) kept.retain = kUndividedRetainBytes;
+    roster.settings = encodeSettings(std::move(kept));
     for (Machine& machine : roster.machines) {
         if (!machine.is(MachineRole::kEdge) || machine.is(MachineRole::kNode)) continue;
         while (machineOfNode(roster, machine.node) != nullptr)

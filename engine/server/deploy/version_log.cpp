@@ -4,10 +4,9 @@
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
 #include "engine/query/pipeline/table/sql_words.h"
 #include "engine/query/pipeline/table/stored_plan.h"
-#include "engine/server/config/config_line.h"
+#include "engine/server/config/stored_settings.h"
 
 #include <set>
-#include <sstream>
 #include <zstd.h>
 
 namespace foreshard {
@@ -15,8 +14,6 @@ namespace {
 
 constexpr char kVersionsKey[] = "job/versions";
 constexpr char kPackedVersionsKey[] = "job/versions.zst";
-
-using SettingValues = std::map<std::string, std::vector<std::string>>;
 
 // The spare key takes a new version's settings while the stored list still names the oldest.
 std::string versionKey(const std::string& part, const StoredVersion& version)
@@ -40,28 +37,27 @@ Bytes unpackedVersions(BytesView frame)
     return ZSTD_isError(size) != 0 ? Bytes() : plain.substr(0, size);
 }
 
-SettingValues valuesOf(const Bytes& settings)
+// The defaults if they are missing or damaged.
+RunWords wordsOfVersion(const StoredVersion& version)
 {
-    SettingValues values;
-    std::istringstream lines(settings);
-    for (std::string line; std::getline(lines, line);)
-        if (const auto parsed = parseConfigLine(line, 0); parsed.ok() && !parsed->key.empty())
-            std::ranges::copy(parsed->value.texts, std::back_inserter(values[parsed->key]));
-    return values;
+    const Result<RunWords> words = decodeSettings(version.settings);
+    return words.ok() ? *words : RunWords();
+}
+
+std::vector<std::string> changesBetween(const StoredVersion& before, const StoredVersion& now)
+{
+    return differingSettings(wordsOfVersion(before), wordsOfVersion(now));
 }
 
 // Names the settings, but not their values, which may contain passwords.
 std::string summaryOf(const StoredVersion& before, const StoredVersion& now)
 {
     if (before.shown.number == 0) return "first version";
-    const SettingValues old = valuesOf(before.settings);
-    const SettingValues values = valuesOf(now.settings);
-    SettingValues changed;
-    std::set_symmetric_difference(old.begin(), old.end(), values.begin(), values.end(),
-                                  std::inserter(changed, changed.end()));
-    if (before.shown.partitions != now.shown.partitions) changed.try_emplace("partitions");
+    std::vector<std::string> changed = changesBetween(before, now);
+    if (before.shown.partitions != now.shown.partitions) changed.emplace_back("partitions");
+    std::ranges::sort(changed);
     std::string text;
-    for (const auto& [key, value] : changed)
+    for (const std::string& key : changed)
         text.append(text.empty() ? "change " : ", ").append(key);
     if (!text.empty()) return text;
     return before.generation == now.generation ? "restart" : "reprocess";
@@ -78,12 +74,6 @@ SavepointCut cutOfSwitch(const ControlState& state, const Roster& roster)
 }
 
 }  // namespace
-
-std::string queryOfSettings(const Bytes& settings)
-{
-    const std::vector<std::string> query = valuesOf(settings)["query"];
-    return query.empty() ? std::string() : query.back();
-}
 
 VersionLog::VersionLog(const ControlState& state, std::optional<JobVersion> first)
     : first_(std::move(first))
@@ -117,14 +107,15 @@ std::vector<BlobWritten> VersionLog::follow(const Roster& roster, const ControlS
 {
     const StoredVersion& last = current();
     if (roster.awaitsJob || (!first_ && roster.settings.size() > BlobWritten::kValueBytesMax)
-        || (last.generation == roster.generation && last.settings == roster.settings))
+        || (last.generation == roster.generation
+            && areSameSettings(last.settings, roster.settings)))
         return {};
     StoredVersion next{.shown = {last.shown.number + 1, now, "command line", {}, roster.partitions},
                        .generation = roster.generation,
                        .runStream = roster.runStream,
                        .settings = roster.settings};
     next.shown.summary = summaryOf(last, next);
-    const std::string query = next.shown.sql = queryOfSettings(next.settings);
+    const std::string query = next.shown.sql = wordsOfVersion(next).sql;
     for (const StoredVersion& version : versions_)
         if (sql::withoutComments(version.shown.sql) == query) next.shown.sql = version.shown.sql;
     const JobTask& cause = task.shown;
@@ -157,7 +148,7 @@ std::vector<BlobWritten> VersionLog::follow(const Roster& roster, const ControlS
 std::vector<BlobWritten> VersionLog::reword(const ControlState& state)
 {
     const BytesView written = blobOf(state, kDeployedSqlKey);
-    if (versions_.empty() || sql::withoutComments(written) != queryOfSettings(current().settings))
+    if (versions_.empty() || sql::withoutComments(written) != wordsOfVersion(current()).sql)
         return {};
     versions_.back().shown.sql = written;
     if (first_) return {packed()};
@@ -182,7 +173,7 @@ Result<StoredVersion> VersionLog::rollbackTarget(std::uint32_t number) const
     for (const StoredVersion& version : versions_) {
         // A later return to the same job may have started from partial input.
         const bool isLaterRun = target != nullptr && &version == target + 1 && !version.cut.empty()
-                                && valuesOf(version.settings) == valuesOf(target->settings);
+                                && changesBetween(*target, version).empty();
         if (version.shown.number == number || isLaterRun) target = &version;
     }
     if (target != nullptr) return *target;

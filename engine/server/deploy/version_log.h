@@ -44,7 +44,4 @@ private:
     StoredVersion none_;
 };
 
-// Empty for a job that is defined by flags.
-std::string queryOfSettings(const Bytes& settings);
-
 }  // namespace foreshard

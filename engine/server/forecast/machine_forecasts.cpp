@@ -57,7 +57,7 @@ void MachineForecasts::configure(const Bytes& settings)
 Status MachineForecasts::read(const Bytes& settings)
 {
     using Predictor = CapacitySettings::Predictor;
-    FS_TRY(const RunWords words, options_.readSettings(settings));
+    FS_TRY(const RunWords words, decodeSettings(settings));
     FS_TRY(const ProvisionerSpec spec, parseProvisioner(words.provisioner));
     CapacitySettings next;
     if (!words.predictor.empty())

@@ -1,16 +1,45 @@
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/source_kinds.h"
+#include "engine/connectors/parquet/parquet_library.h"
+#include "engine/connectors/source/source.h"
 #include "engine/server/generation/generation_switch.h"
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/machine/cluster_client.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/server_trials.h"
 
+#include <filesystem>
+
 namespace foreshard {
 
 Status checkFileExists(const NextGeneration& next, const SourceUri& uri)
 {
     return checkSourceFile(uri, next.words, next.cluster.here.self.name);
+}
+
+// A cluster keeps its key and columns for life, and a wrong one would end every leader.
+Status tryFirstRows(const StreamSchema& schema)
+{
+    constexpr std::size_t kBytes = 64U << 10U;
+    FS_TRY(const SourceUri uri, parseSourceUri(schema.source));
+    std::error_code unknown;
+    if (!columnarSources(schema).empty()) {
+        FS_TRY_STATUS(parquetLibrary());
+        return {};
+    }
+    if (sourceOfKind(schema, SourceKind::kServer) || sourceOfKind(schema, SourceKind::kPushed))
+        return {};
+    if (uri.kind != SourceKind::kFile || !std::filesystem::is_regular_file(uri.path, unknown))
+        return {};
+    PosixDisk disk;
+    StoredStream stored;
+    const Status read = [&]() -> Status {
+        FS_TRY(const std::unique_ptr<Source> source,
+               openSource(schema, disk, {}, 0, &stored, false));
+        FS_TRY_STATUS(source->read(kBytes, {}));
+        return {};
+    }();
+    return !read.ok() && read.error().code == Errc::kInvalid ? read : Status{};
 }
 
 Result<std::vector<std::string>> checkFirstJob(const NextGeneration& next)

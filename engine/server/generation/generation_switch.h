@@ -48,6 +48,8 @@ Status switchToGeneration(const NextGeneration& next,
 
 // Accepts every source that is not one file or folder.
 Status checkFileExists(const NextGeneration& next, const SourceUri& uri);
+// kInvalid: the first rows of a file do not fit the job.
+Status tryFirstRows(const StreamSchema& schema);
 // For a cluster without a job. The check tries the sources and sinks, and describes them.
 Result<std::vector<std::string>> checkFirstJob(const NextGeneration& next);
 Status switchToFirstJob(const NextGeneration& next);

@@ -84,7 +84,7 @@ Status MemberLog::open(Env& env, const MachineOptions& machine, const Membership
     const MachineFolder& folder = machine.folder;
     const DataDirectory data = folder.logDirectory();
     const Roster& roster = now.roster;
-    FS_TRY(const RunWords words, machine.readSettings(roster.settings));
+    FS_TRY(const RunWords words, decodeSettings(roster.settings));
     if (!roster.etcd.empty()) {
         FS_TRY(etcd, EtcdMember::open(env, {data, roster.etcd, roster.cluster, now.self.member,
                                             mayLead(roster, now.self), words.keepCheckpoints, leads,

@@ -2,7 +2,7 @@
 // What every machine has: options, endpoints, the copy of the control log, and the stored
 // membership list.
 #include "engine/cluster/etcd/etcd_member.h"
-#include "engine/server/host/run_options.h"
+#include "engine/server/config/stored_settings.h"
 #include "engine/server/machine/machine_folder.h"
 #include "engine/server/monitor/metrics_server.h"
 #include "engine/storage/control_log/control_member.h"
@@ -25,10 +25,6 @@ struct MachineOptions {
     std::uint32_t protocol = kProtocol;
     bool elastic = false;  // see elastic_machine.h
     Nanos drainTimeout{0};
-    // Roster::settings as the flags that they are.
-    std::function<Result<RunWords>(const Bytes& settings)> readSettings;
-    // The opposite, for the lines of a [run] section and an encoded plan, which may be empty.
-    std::function<Bytes(const Bytes& lines, const std::string& plan)> writeSettings;
     std::string job;  // the name of the catalog's job whose folder this is; empty: the machine's
     std::function<bool()> stopAsked;  // does not wait
     LogSink log;                      // on any thread

@@ -11,8 +11,9 @@
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/stored_plan.h"
+#include "engine/server/catalog/catalog_script.h"
 #include "engine/server/catalog/definitions.h"
-#include "engine/server/config/config_line.h"
+#include "engine/server/config/stored_settings.h"
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/partition/default_partitions.h"
 #include "engine/server/partition/job_slots.h"
@@ -26,24 +27,6 @@
 namespace foreshard {
 namespace {
 
-Bytes settingLinesOf(const catalog::JobDefinition& definition, const RunWords& cluster)
-{
-    std::map<std::string, std::string> flags = definition.flags;
-    flags["query"] = definition.sql;
-    if (cluster.predictor == "off") flags["predictor"] = "off";
-    Bytes lines;
-    for (const auto& [name, value] : flags) {
-        auto kind = ConfigValue::Kind::kString;
-        if (name == "follow" && (value == "true" || value == "false"))
-            kind = ConfigValue::Kind::kBool;
-        if (name == "shards" && !value.empty()
-            && value.find_first_not_of("0123456789") == Bytes::npos)
-            kind = ConfigValue::Kind::kNumber;
-        lines += formatConfigLine(name, {kind, {value}}) + '\n';
-    }
-    return lines;
-}
-
 // The settings name a job's option as a flag.
 Error asOptionError(Error error)
 {
@@ -54,11 +37,32 @@ Error asOptionError(Error error)
     return sql::withState(sql::SqlState::kInvalidParameter, std::move(error));
 }
 
-Result<RunWords> checkedWords(const MachineOptions& machine, const Bytes& settings)
+Status applyJobOptions(const SettingValues& options, RunWords& words)
 {
-    Result<RunWords> words = machine.readSettings(settings);
-    if (words.ok()) return words;
-    return asOptionError(words.error().withoutPosition().withAdvice("correct the option"));
+    Status applied = applySettings(options, words);
+    if (applied.ok() && options.contains("shards")
+        && (words.shards < 1 || words.shards > kSlotCount))
+        applied = Error{Errc::kInvalid,
+                        "--shards: the number is not between 1 and " + std::to_string(kSlotCount)};
+    if (!words.onBadChange.empty() && words.onBadChange != "stop" && words.onBadChange != "skip")
+        applied = Error{Errc::kInvalid, "--on-bad-change: the value is neither stop nor skip"};
+    if (applied.ok()) return {};
+    return asOptionError(applied.error().withAdvice("correct the option"));
+}
+
+Result<RunWords> wordsOfDefinition(const catalog::JobDefinition& definition, const Roster& cluster)
+{
+    FS_TRY_STATUS(checkMayStoreSettings(cluster));
+    FS_TRY(const RunWords inherited, decodeSettings(cluster.settings));
+    RunWords words;
+    words.data = inherited.data;
+    words.sql = definition.sql;
+    if (inherited.predictor == "off") words.predictor = "off";
+    SettingValues options;
+    for (const auto& [name, value] : definition.flags)
+        options[name] = {value};
+    FS_TRY_STATUS(applyJobOptions(options, words));
+    return words;
 }
 
 Result<EngineHostOptions> checkedOptions(const RunWords& words, const Roster& roster)
@@ -128,7 +132,7 @@ Status dropUnnamedSlots(const MachineFolder& folder, const Roster& roster, const
 
 void describeCatalogJob(const MachineOptions& machine, CatalogObject& object)
 {
-    const Result<RunWords> words = machine.readSettings(object.job.settings);
+    const Result<RunWords> words = decodeSettings(object.job.settings);
     const Result<sql::Plan> plan = words.ok() ? sql::decodePlan(words->storedPlan) : words.error();
     if (!plan.ok()) return machine.log(LogLevel::kWarning, "machine: " + plan.error().message);
     if (object.job.partitions > 1)
@@ -144,9 +148,7 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
                                                    CatalogJob& job)
 {
     FS_TRY(const Membership here, machine.folder.read());
-    FS_TRY(const RunWords cluster, machine.readSettings(here.roster.settings));
-    const Bytes lines = settingLinesOf(definition, cluster);
-    FS_TRY(const RunWords words, checkedWords(machine, machine.writeSettings(lines, {})));
+    FS_TRY(const RunWords words, wordsOfDefinition(definition, here.roster));
     if (definition.choosesPartitions) {
         // checkedOptions() reports an invalid job below.
         const auto chosen = defaultPartitions(words, rosterOfJob(here.roster, job),
@@ -161,7 +163,7 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
         definition.otherWriters[outputStreamOf(here.roster, 0)] = "the deployed job";
     FS_TRY(const SinkRewrite rewrite, planSinkRewrite(definition, roster, options));
     ServerAnswers answers{rewrite.notes, {}};
-    if (rewrite.settingLines.empty()) {
+    if (rewrite.streams.empty()) {
         FS_TRY_STATUS(checkUnusedSinkFiles(options, roster));
         answers = trySinks(roster, options);
     }
@@ -170,7 +172,10 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
         if (std::optional<std::string> warning = relativeSinkWarning(sink))
             answers.warnings.push_back(std::move(*warning));
     FS_TRY(const JobDescription description, describeJob(schema));
-    job.settings = machine.writeSettings(lines + rewrite.settingLines, description.storedPlan);
+    RunWords stored = words;
+    stored.rewrittenStreams = rewrite.streams;
+    stored.storedPlan = description.storedPlan;
+    job.settings = encodeSettings(std::move(stored));
     if (countShuffles(schema, job.partitions) > 0)
         job.stages = static_cast<std::uint32_t>(description.stages.size() + 1);
     if (definition.restoredGeneration == 0) return answers.warnings;
@@ -183,18 +188,17 @@ Result<std::vector<std::string>> prepareCatalogJob(const MachineOptions& machine
 Status retuneCatalogJob(const MachineOptions& machine, const catalog::JobDefinition& definition,
                         CatalogJob& job)
 {
-    Bytes& settings = job.settings;
-    for (const std::string& name : catalog::tuningFlags()) {
-        if (const std::size_t at = settings.find('\n' + name + " = "); at != Bytes::npos)
-            settings.erase(at, settings.find('\n', at + 1) - at);
-        if (const auto flag = definition.flags.find(name); flag != definition.flags.end())
-            settings.insert(
-                settings.find('\n') + 1,
-                formatConfigLine(name, {ConfigValue::Kind::kString, {flag->second}}) + '\n');
-    }
+    SettingValues options;
+    for (const std::string& name : catalog::tuningFlags())
+        options[name] = {definition.flags.contains(name) ? definition.flags.at(name) : ""};
     FS_TRY(const Membership here, machine.folder.read());
-    FS_TRY(const RunWords words, checkedWords(machine, settings));
+    FS_TRY(RunWords words, decodeSettings(job.settings));
+    FS_TRY_STATUS(applyJobOptions(options, words));
     FS_TRY_STATUS(checkedOptions(words, rosterOfJob(here.roster, job)));
+    Bytes tuned = encodeSettings(std::move(words));
+    if (areSameSettings(tuned, job.settings)) return {};
+    FS_TRY_STATUS(checkMayStoreSettings(here.roster));
+    job.settings = std::move(tuned);
     return {};
 }
 
@@ -208,8 +212,8 @@ Status deleteDroppedStorage(const MachineOptions& machine, const DroppedStorage&
     }
     const CatalogJob& job = storage.job;
     if (job.id == 0) return {};
-    const bool readsDatabase = job.settings.contains("postgres-cdc");
-    FS_TRY(const RunWords words, readsDatabase ? machine.readSettings(job.settings) : RunWords());
+    const bool readsDatabase = catalog::capturesChanges(job);
+    FS_TRY(const RunWords words, readsDatabase ? decodeSettings(job.settings) : RunWords());
     if (readsDatabase)
         FS_TRY_STATUS(dropUnnamedSlots(machine.folder, rosterOfJob(roster, job), words));
     std::vector<std::uint32_t> stages(job.stages);

@@ -39,7 +39,7 @@ private:
 
     Result<std::vector<SinkUri>> sinks() override
     {
-        FS_TRY(const RunWords words, port_.machine.readSettings(roster().settings));
+        FS_TRY(const RunWords words, decodeSettings(roster().settings));
         FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, roster()));
         return sinkSettingsOf(job).sinks;
     }

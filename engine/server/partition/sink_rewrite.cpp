@@ -3,6 +3,7 @@
 #include "engine/cluster/worker/predecessor_steps.h"
 #include "engine/connectors/sink/partition_sink.h"
 #include "engine/job/directory/sink_check.h"
+#include "engine/server/config/stored_settings.h"
 #include "engine/server/machine/checkpoint_upload.h"
 #include "engine/server/partition/connectors/job_record.h"
 
@@ -10,8 +11,6 @@
 
 namespace foreshard {
 namespace {
-
-constexpr BytesView kRewrittenStreamLine = "\n#rewrites=";
 
 // The first output streams of the jobs whose rows the sink has. Other checks report a sink that
 // cannot be read.
@@ -57,8 +56,7 @@ Status addSinkRewrite(const catalog::JobDefinition& definition, const Roster& ro
     if (definition.rewrites && definition.replacedStream != 0 && sink.kind != SinkKind::kBroker)
         writers.insert(definition.replacedStream);
     if (writers.empty()) return {};
-    for (const std::uint64_t stream : writers)
-        rewrite.settingLines += Bytes(kRewrittenStreamLine) + std::to_string(stream) + '\n';
+    rewrite.streams.insert(rewrite.streams.end(), writers.begin(), writers.end());
     PosixDisk disk;
     for (std::uint32_t i = 0; i < roster.partitions; ++i) {
         const SinkUri own = sinkOfPartition(sink, roster, i);
@@ -88,12 +86,10 @@ Result<SinkRewrite> planSinkRewrite(const catalog::JobDefinition& definition, co
 
 Status beginSinkRewrite(const WorkerPort& port, const StreamSchema& schema)
 {
+    FS_TRY(const RunWords words, decodeSettings(port.here.roster.settings));
     Bytes streams;
-    const Bytes& settings = port.here.roster.settings;
-    for (std::size_t at = 0; (at = settings.find(kRewrittenStreamLine, at)) != Bytes::npos;) {
-        at += kRewrittenStreamLine.size();
-        streams += settings.substr(at, settings.find('\n', at) + 1 - at);
-    }
+    for (const std::uint64_t stream : words.rewrittenStreams)
+        streams += std::to_string(stream) + '\n';
     // A later generation continues the sinks of the first.
     if (streams.empty() || port.here.roster.generation != port.here.roster.job) return {};
     Repository& repository = *port.disk.repository();

@@ -8,8 +8,8 @@
 namespace foreshard {
 
 struct SinkRewrite {
-    Bytes settingLines = {};              // empty: no job has written the destination
-    std::vector<std::string> notes = {};  // what is deleted
+    std::vector<std::uint64_t> streams = {};  // empty: no job has written the destination
+    std::vector<std::string> notes = {};      // what is deleted
 };
 
 // Fails if an earlier job's rows may not be replaced. `roster` and `options` are the new job's.

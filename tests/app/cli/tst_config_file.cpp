@@ -91,6 +91,27 @@ private Q_SLOTS:
         QVERIFY(has(program.refusal("nodes = 4\n"), "line 1, key 'nodes'"));
     }
 
+    void valuesOnSeveralLines_areTheSameWithByteOrderMarkAndCrLf()
+    {
+        const QByteArray clean = "[run]\nsource = \"\"\"\na\nb\"\"\"\ndrill = [\n  'x',\n  'y',\n]\n";
+        for (const QByteArray& text :
+             {clean, QByteArray("\xEF\xBB\xBF" + QByteArray(clean).replace("\n", "\r\n"))}) {
+            const std::vector<ConfigEntry> entries = *parseConfig(text.toStdString());
+            QCOMPARE(entries.size(), std::size_t{3});
+            QCOMPARE(entries[1].value.texts, std::vector<std::string>{"a\nb"});
+            QCOMPARE(entries[1].lastLine, 4);
+            QCOMPARE(entries[2].value.texts, (std::vector<std::string>{"x", "y"}));
+            QCOMPARE(entries[2].line, 5);
+        }
+    }
+
+    void invalidToml_isRefusedWithAdvice()
+    {
+        const Program program;
+        QVERIFY(has(program.refusal("[run]\nnodes = 4\n[run]\n"), "each section and setting once"));
+        QVERIFY(has(program.refusal("[run]\ndata = \"M\xFCller\"\n"), "save the file as UTF-8"));
+    }
+
     void placeOf_findsTheFlagThatAMessageIsAbout()
     {
         const Program program;

@@ -1,1 +1,2 @@
 fs_add_test(tst_version_log SOURCES tst_version_log.cpp DEPENDS fs_server_deploy)
+fs_add_test(tst_stored_settings SOURCES tst_stored_settings.cpp DEPENDS fs_app_settings)

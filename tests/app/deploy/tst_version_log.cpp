@@ -1,5 +1,6 @@
 // The versions of a cluster's job in its control log.
 #include "engine/cluster/partition/savepoint/generation_coordinator.h"
+#include "engine/server/config/stored_settings.h"
 #include "engine/server/deploy/version_log.h"
 
 #include <QTest>
@@ -17,7 +18,9 @@ struct VersionedCluster {
     {
         ++roster.generation;
         roster.partitions = 1;
-        roster.settings = "[run]\nquery = \"" + query + "\"\n";
+        RunWords words;
+        words.sql = query;
+        roster.settings = encodeSettings(words);
         state.blobs[kStoppedJobKey] =
             encodeSavepointCut({roster.generation}) + switchSavepoint(roster.generation);
         for (const BlobWritten& blob : VersionLog(state).follow(roster, state, {}, 1))
@@ -43,9 +46,18 @@ private Q_SLOTS:
         QCOMPARE(log.current().shown.actor, "ann");
         QCOMPARE(log.current().generation, 7U);
         QCOMPARE(log.current().cut, (SavepointCut{11, 12}));
-        QCOMPARE(queryOfSettings(log.current().settings), "SELECT 1");
+        QCOMPARE(decodeSettings(log.current().settings)->sql, "SELECT 1");
         QCOMPARE(log.list(false).at(0).sql, "SELECT 1 -- one");
         QCOMPARE(log.list(true).at(0).sql, "SELECT 1");
+    }
+
+    void sameSettings_inAnotherForm_areNoNewVersion()
+    {
+        VersionedCluster cluster;
+        cluster.switchTo("SELECT 1");
+        cluster.roster.settings = "[run]\nquery = 'SELECT 1'\nrate = \"max\"\n#rules=2";
+
+        QVERIFY(VersionLog(cluster.state).follow(cluster.roster, cluster.state, {}, 2).empty());
     }
 
     void manyChanges_keepTheNewestVersionsAndGenerations()

@@ -123,7 +123,7 @@ private:
 
     Result<EngineHostOptions> engineOptions() const
     {
-        FS_TRY(RunWords words, machine_.readSettings(here_.roster.settings));
+        FS_TRY(RunWords words, decodeSettings(here_.roster.settings));
         words.data = folder();
         words.security.keys = machine_.folder.keys().path;
         FS_TRY(EngineHostOptions options, partitionOptions(words, here_.roster, partition_));

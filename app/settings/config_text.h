@@ -1,8 +1,9 @@
 #pragma once
-// The syntax of one line of a configuration file. Knows no option names. Pure.
+// Reads the TOML of a configuration file, and writes one setting. Knows no option names. Pure.
 #include "engine/common/base/result.h"
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace foreshard {
@@ -18,12 +19,13 @@ struct ConfigValue {
     std::vector<std::string> texts;
 };
 
-// A section heading, a setting, or a comment.
-struct ConfigLine {
-    std::string section = {};
-    std::string key = {};
+// A setting, or without a key the start of a section.
+struct ConfigEntry {
+    std::string section = {};  // empty: outside any
+    std::string key = {};      // that of a nested table is dotted
     ConfigValue value = {};
-    std::string comment = {};  // of a line that has nothing else, without the #
+    int line = 0;  // counts from 1
+    int lastLine = 0;
 };
 
 struct ConfigPlace {
@@ -35,8 +37,8 @@ struct ConfigPlace {
 // starts with a flag.
 Error atConfigPlace(const ConfigPlace& place, const Error& error);
 
-// `number` counts from 1. kInvalid names the line and the key.
-Result<ConfigLine> parseConfigLine(const std::string& raw, int number);
+// In the order of their lines. kInvalid names the line and the key.
+Result<std::vector<ConfigEntry>> parseConfig(std::string_view text);
 
 // Without a line feed. REQUIRES: the value has a text.
 std::string formatConfigLine(const std::string& key, const ConfigValue& value);

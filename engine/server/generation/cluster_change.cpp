@@ -1,12 +1,10 @@
-#include "app/cli/cluster/cluster_change.h"
+#include "engine/server/generation/cluster_change.h"
 
-#include "app/cli/commands.h"
-#include "app/cli/run/run_settings.h"
-#include "app/cli/run/source_verdict.h"
 #include "engine/cluster/membership/format_policy.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/model/job/job.h"
 #include "engine/connectors/broker/broker_address.h"
+#include "engine/connectors/drivers/sinks.h"
 #include "engine/connectors/drivers/sources.h"
 #include "engine/connectors/format/source_kinds.h"
 #include "engine/dataflow/shuffle/partition_plan.h"
@@ -17,6 +15,7 @@
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/plan_layout.h"
 #include "engine/query/pipeline/table/describe_job.h"
+#include "engine/server/config/stored_settings.h"
 #include "engine/server/generation/generation_note.h"
 #include "engine/server/generation/left_slots.h"
 #include "engine/server/host/pipeline_options.h"
@@ -29,47 +28,48 @@ namespace foreshard {
 namespace {
 
 // The stored plan has the shuffles of the old generation. Only reprocessing compiles the job again.
-Result<Bytes> nextSettings(const InitFlags& flags, const Roster& roster, bool reprocesses)
+Result<RunWords> nextWords(const ClusterChange::Options& change, bool reprocesses)
 {
-    if (!flags.hasSettings()) {
-        FS_TRY(const RunWords words, runWordsOf(roster.settings));
-        FS_TRY(const std::string plan, sql::withoutShuffles(words.storedPlan));
-        Bytes settings = withoutStoredPlan(roster.settings);
-        if (!reprocesses && !plan.empty()) addStoredPlan(settings, plan);
-        return settings;
-    }
-    FS_TRY(const Bytes settings, readJobSettings(flags));
-    return settings + kCurrentRulesLine;
+    if (change.wanted) return *change.wanted;
+    FS_TRY(RunWords words, decodeSettings(change.here.roster.settings));
+    FS_TRY(words.storedPlan, sql::withoutShuffles(words.storedPlan));
+    if (reprocesses) words.storedPlan.clear();
+    return words;
 }
 
-Status planGeneration(const InitFlags& flags, bool reprocesses, NextGeneration& next)
+Result<EngineHostOptions> compileWanted(const ClusterChange::Options& change, RunWords words,
+                                        const Roster& roster)
+{
+    words.previousPlan = change.previousPlan;
+    FS_TRY(EngineHostOptions job, partitionedJobOptions(words, roster));
+    warnOfFileSinks(job, change.host.warn);
+    return job;
+}
+
+Status storeNextPlan(const std::string& plan, NextGeneration& next)
+{
+    next.words.storedPlan = plan;
+    next.roster.settings = encodeSettings(next.words);
+    if (next.roster.settings.size() <= BlobWritten::kValueBytesMax) return {};
+    return Error{Errc::kInvalid, "the job and its plan exceed 64 KiB: shorten the job"};
+}
+
+Status planGeneration(const ClusterChange::Options& change, bool reprocesses, NextGeneration& next)
 {
     Roster& roster = next.roster = next.cluster.here.roster;
     roster.generation = SystemRandom().next() | 1U;
     roster.runSchema.clear();
-    if (flags.roster.partitions != 0) roster.partitions = flags.roster.partitions;
+    if (change.partitions != 0) roster.partitions = change.partitions;
     // A new job has new stream ids, so that the sinks refuse the old one.
     roster.runStream = partitionStream(reprocesses ? roster.generation : sinkClusterOf(roster), 0);
-    FS_TRY(roster.settings, nextSettings(flags, roster, reprocesses));
-    FS_TRY(const EngineHostOptions job, checkSettings(flags, roster));
+    FS_TRY(next.words, nextWords(change, reprocesses));
+    FS_TRY(const EngineHostOptions job, compileWanted(change, next.words, roster));
     FS_TRY(const JobDescription description, describeJob(job.edge.schema));
-    if (!description.storedPlan.empty()) addStoredPlan(roster.settings, description.storedPlan);
-    if (roster.settings.size() > BlobWritten::kValueBytesMax)
-        return Error{Errc::kInvalid, "the job and its plan exceed 64 KiB: shorten the job"};
-    FS_TRY(next.words, runWordsOf(roster.settings));
+    FS_TRY_STATUS(storeNextPlan(description.storedPlan, next));
     FS_TRY(const auto notes, scalingNotes(job.edge, roster.partitions));
     for (const std::string& note : notes)
-        say(note);
+        change.host.say(note);
     return {};
-}
-
-Status checkFewRejects(const SourceSnapshot& source)
-{
-    if (RejectLimit().check(source, true).ok()) return {};
-    return Error{Errc::kInvalid,
-                 "the new job rejects " + std::to_string(source.recordsRejected)
-                     + " rows, the first because: " + rejectReasonText(source.firstReject.reason)}
-        .withAdvice("correct the job");
 }
 
 // A database that refuses a changed table would stop a healthy job. One that is down may return.
@@ -89,12 +89,12 @@ Status checkChangedDatabases(const RunWords& before, const RunWords& now)
     return {};
 }
 
-Result<SinkSettings> jobOfSettings(const InitFlags& flags, const Result<Bytes>& settings,
+Result<SinkSettings> jobOfSettings(const ClusterChange::Options& change, Result<RunWords> settings,
                                    const Roster& roster)
 {
-    if (!settings.ok()) return settings.error();
-    FS_TRY(RunWords words, jobWordsOf(flags, *settings));
-    if (const Result<RunWords> running = runWordsOf(roster.settings);
+    FS_TRY(RunWords words, std::move(settings));
+    words.previousPlan = change.previousPlan;
+    if (const Result<RunWords> running = decodeSettings(roster.settings);
         running.ok() && words.storedPlan.empty())
         words.editedPlan = running->storedPlan;
     FS_TRY(const EngineHostOptions job, partitionedJobOptions(words, roster));
@@ -152,20 +152,19 @@ Status checkControlSettings(const RunWords& before, const RunWords& now)
                  "them unchanged, and use `ctl reshard`, `ctl policy` or `ctl balance`"};
 }
 
-Status examineFirstJob(const InitFlags& flags, NextGeneration& next, ChangePlan& plan)
+Status examineFirstJob(const ClusterChange::Options& change, NextGeneration& next, ChangePlan& plan)
 {
-    FS_TRY_STATUS(readJobSettings(flags));
-    FS_TRY_STATUS(planGeneration(flags, false, next));
+    if (!change.wanted) return noJobConfigured();
+    FS_TRY_STATUS(planGeneration(change, false, next));
     FS_TRY(plan.notes, checkFirstJob(next));
-    FS_TRY(const SinkSettings job, jobOfSettings(flags, next.roster.settings, next.roster));
+    FS_TRY(const SinkSettings job, jobOfSettings(change, next.words, next.roster));
     return tryFirstRows(job.schema);
 }
 
-Status examineEditing(const InitFlags& flags, NextGeneration& next, ChangePlan& plan)
+Status examineEditing(const ClusterChange::Options& change, NextGeneration& next, ChangePlan& plan)
 {
-    FS_TRY_STATUS(planGeneration(flags, false, next));
-    addStoredPlan(next.roster.settings, plan.edit->schema.operators.front().code);
-    FS_TRY(next.words, runWordsOf(next.roster.settings));
+    FS_TRY_STATUS(planGeneration(change, false, next));
+    FS_TRY_STATUS(storeNextPlan(plan.edit->schema.operators.front().code, next));
     FS_TRY_STATUS(checkControlSettings(next.cluster.words, next.words));
     return checkEditing(next, plan);
 }
@@ -176,17 +175,32 @@ Status examineSavepoint(const EndedGeneration& ended, NextGeneration& next, Chan
     roster.generation = SystemRandom().next() | 1U;
     roster.runSchema.clear();
     roster.runStream = partitionStream(roster.generation, 0);
-    FS_TRY(next.words, runWordsOf(roster.settings));
+    FS_TRY(next.words, decodeSettings(roster.settings));
     return checkSavepointReturn(next, ended, plan);
 }
 
 }  // namespace
 
+Error noJobConfigured()
+{
+    return Error{Errc::kInvalid,
+                 "no job is configured: pass --config FILE, with the flags of `foreshard run` "
+                 "in its [run] section, or --sql FILE"};
+}
+
+void warnOfFileSinks(const EngineHostOptions& job,
+                     const std::function<void(const std::string&)>& warn)
+{
+    if (std::ranges::any_of(sinkSettingsOf(job).sinks, isOnDisk))
+        warn("the sink is a file: every machine must reach it at the same path");
+}
+
 ClusterChange::ClusterChange(Options options) : options_(std::move(options))
 {
-    if (const Result<RunWords> running = runWordsOf(roster_.settings);
-        running.ok() && flags_.previousPlan.empty())
-        options_.flags.previousPlan = running->storedPlan;
+    if (const Result<RunWords> running = decodeSettings(roster_.settings);
+        running.ok() && options_.previousPlan.empty())
+        options_.previousPlan = running->storedPlan;
+    FS_CHECK(!options_.wanted || options_.wanted->storedPlan.empty());
 }
 
 ChangeFacts ClusterChange::gatherFacts() const
@@ -195,10 +209,10 @@ ChangeFacts ClusterChange::gatherFacts() const
                       .partitions = roster_.partitions,
                       .isFailing = options_.task && options_.task->replacesFailingJob,
                       .hasSavepoint = options_.savepoint.has_value()};
-    const Result<SinkSettings> stored = jobOfSettings(flags_, roster_.settings, roster_);
+    const Result<SinkSettings> stored =
+        jobOfSettings(options_, decodeSettings(roster_.settings), roster_);
     const Result<SinkSettings> wanted =
-        flags_.hasSettings() ? jobOfSettings(flags_, nextSettings(flags_, roster_, true), roster_)
-                             : stored;
+        options_.wanted ? jobOfSettings(options_, *options_.wanted, roster_) : stored;
     if (!wanted.ok()) return facts;
     facts.wanted = wanted->schema;
     facts.sinks = wanted->sinks;
@@ -215,8 +229,8 @@ ChangeFacts ClusterChange::gatherFacts() const
 
 bool ClusterChange::wasInterrupted() const
 {
-    const std::optional<GenerationNote> note = GenerationNote::read(flags_.folder);
-    if (!note || note->generation != roster_.generation || !flags_.hasSettings()) return false;
+    const std::optional<GenerationNote> note = GenerationNote::read(options_.folder);
+    if (!note || note->generation != roster_.generation || !options_.wanted) return false;
     const ChangeFacts facts = gatherFacts();
     if (!facts.isSameQuery || !facts.stored) return false;
     const Result<JobDescription> job = describeJob(*facts.stored);
@@ -228,24 +242,25 @@ Result<ChangePlan> ClusterChange::plan(const ChangeRequest& request)
 {
     ChangeFacts facts = gatherFacts();
     facts.examine = std::bind_front(&ClusterChange::examine, this);
-    return planChange(request, facts);
+    FS_TRY(ChangePlan made, planChange(request, facts));
+    if (made.method != JobMethod::kNothing) FS_TRY_STATUS(checkMayStoreSettings(roster_));
+    return made;
 }
 
 Result<NextGeneration> ClusterChange::beginGeneration() const
 {
     FS_TRY_STATUS(checkIsConverted(roster_));
     NextGeneration next;
-    next.cluster.folder = flags_.folder;
+    next.cluster.folder = options_.folder;
     next.cluster.here = options_.here;
-    FS_TRY(next.cluster.words, runWordsOf(roster_.settings));
+    FS_TRY(next.cluster.words, decodeSettings(roster_.settings));
     next.cluster.patience = options_.patience;
-    next.cluster.ask = std::bind_front(askLeaderThrough, flags_.folder);
-    next.cluster.say = [](const std::string& text) { say(text); };
-    if (options_.task) next.cluster.say = options_.task->say;
+    next.cluster.ask = options_.host.ask;
+    next.cluster.say = options_.task ? options_.task->say : options_.host.say;
     next.task = options_.task;
     next.earlierStreams = options_.earlierStreams;
     next.acceptsPartial = options_.acceptsPartial;
-    next.checkRejects = checkFewRejects;
+    next.checkRejects = options_.host.checkRejects;
     return next;
 }
 
@@ -269,11 +284,11 @@ Status ClusterChange::examine(ChangePlan& plan)
 
 Status ClusterChange::examineGeneration(NextGeneration& next, ChangePlan& plan) const
 {
-    if (plan.edit) return examineEditing(flags_, next, plan);
-    if (plan.method == JobMethod::kStart) return examineFirstJob(flags_, next, plan);
+    if (plan.edit) return examineEditing(options_, next, plan);
+    if (plan.method == JobMethod::kStart) return examineFirstJob(options_, next, plan);
     if (plan.method == JobMethod::kSavepoint)
         return examineSavepoint(options_.savepoint.value(), next, plan);
-    FS_TRY_STATUS(planGeneration(flags_, plan.method == JobMethod::kReprocess, next));
+    FS_TRY_STATUS(planGeneration(options_, plan.method == JobMethod::kReprocess, next));
     if (plan.method == JobMethod::kRepartition) {
         if (next.roster.partitions == roster_.partitions) plan.method = JobMethod::kNothing;
         return {};
@@ -284,30 +299,33 @@ Status ClusterChange::examineGeneration(NextGeneration& next, ChangePlan& plan) 
 
 Status ClusterChange::examineSettings(ChangePlan& plan)
 {
-    FS_TRY(const RunWords before, runWordsOf(roster_.settings));
+    FS_TRY(const RunWords before, decodeSettings(roster_.settings));
     Membership next = options_.here;
-    FS_TRY(next.roster.settings, readJobSettings(flags_));
-    if (before.currentRules) next.roster.settings += kCurrentRulesLine;
-    FS_TRY(const RunWords now, jobWordsOf(flags_, next.roster.settings));
+    if (!options_.wanted) return noJobConfigured();
+    RunWords now = *options_.wanted;
+    now.currentRules = before.currentRules;
+    next.roster.settings = encodeSettings(now);
     FS_TRY_STATUS(checkControlSettings(before, now));
     FS_TRY_STATUS(checkChangedDatabases(before, now));
-    FS_TRY(const EngineHostOptions job, checkSettings(flags_, next.roster));
-    FS_TRY(plan.notes, checkSettingsChange(flags_.folder, next, before, job));
-    settings_ = std::move(next.roster.settings);
-    if (!before.storedPlan.empty()) addStoredPlan(settings_, before.storedPlan);
-    if (settings_ == roster_.settings) plan.method = JobMethod::kNothing;
+    FS_TRY(const EngineHostOptions job, compileWanted(options_, now, next.roster));
+    FS_TRY(plan.notes, checkSettingsChange(options_.folder, next, before, job));
+    now.storedPlan = before.storedPlan;
+    settings_ = encodeSettings(std::move(now));
+    if (!areSameSettings(settings_, roster_.settings)) return {};
+    settings_ = roster_.settings;
+    plan.method = JobMethod::kNothing;
     return {};
 }
 
 // Also sends unchanged settings, because the leader may have newer ones than this machine.
 Status ClusterChange::replaceSettings(const ChangePlan& plan) const
 {
-    FS_TRY_STATUS(checkGenerationIsCurrent(flags_.folder, roster_, options_.patience));
+    FS_TRY_STATUS(checkGenerationIsCurrent(options_.folder, roster_, options_.patience));
     if (settings_.empty()) return {};
-    FS_TRY(const RunWords before, runWordsOf(roster_.settings));
+    FS_TRY(const RunWords before, decodeSettings(roster_.settings));
     if (!plan.describe().empty()) FS_TRY_STATUS(recordJobBeforeChange(roster_, before));
     FS_TRY_STATUS(
-        askLeader(flags_.folder.keys(), roster_, SettingsAsked{settings_}, options_.patience));
+        askLeader(options_.folder.keys(), roster_, SettingsAsked{settings_}, options_.patience));
     return {};
 }
 

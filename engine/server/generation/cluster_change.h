@@ -1,16 +1,28 @@
 #pragma once
 // ClusterChange gives the planner the facts of a running cluster, and executes its plan
 // (docs/internals/changes.md). Calls block.
-#include "app/cli/cluster/cluster_command.h"
 #include "engine/job/change/change_planner.h"
+#include "engine/server/generation/generation_switch.h"
 
 namespace foreshard {
+
+// What a change needs from the process that makes it.
+struct ChangeHost {
+    std::function<void(const std::string&)> say;
+    std::function<void(const std::string&)> warn;
+    std::function<Result<CommandReply>(const Command&)> ask;    // the leader
+    std::function<Status(const SourceSnapshot&)> checkRejects;  // see NextGeneration
+};
 
 class ClusterChange {
 public:
     struct Options {
-        InitFlags flags;  // the wanted job and number of partitions; each may be missing
+        ChangeHost host;
+        MachineFolder folder;
         Membership here;
+        std::optional<RunWords> wanted = {};  // without a plan; nothing: the running job
+        std::uint32_t partitions = 0;         // 0: as many as now
+        std::string previousPlan = {};        // see RunWords; empty: that of the running job
         Nanos patience{0};
         bool acceptsPartial = false;
         std::optional<GenerationTask> task = {};
@@ -39,11 +51,15 @@ private:
     Status replaceSettings(const ChangePlan& plan) const;
 
     Options options_;
-    const InitFlags& flags_ = options_.flags;
     const Roster& roster_ = options_.here.roster;
     // Of the methods that were examined.
     Bytes settings_;
     std::map<JobMethod, NextGeneration> generations_;
 };
+
+Error noJobConfigured();
+// Warns if the job's machines must share a file system.
+void warnOfFileSinks(const EngineHostOptions& job,
+                     const std::function<void(const std::string&)>& warn);
 
 }  // namespace foreshard

@@ -1,18 +1,14 @@
-#include "app/cli/cluster/job_deployment.h"
+#include "engine/server/generation/job_deployment.h"
 
-#include "app/cli/cluster/cluster_change.h"
-#include "app/cli/run/run_settings.h"
 #include "engine/cluster/membership/partition_count.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/connectors/format/source_kinds.h"
-#include "engine/server/config/config_line.h"
-#include "engine/server/deploy/version_log.h"
+#include "engine/server/config/stored_settings.h"
 #include "engine/server/generation/generation_note.h"
 #include "engine/server/generation/sink_history.h"
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/partition/partition_options.h"
 
-#include <sstream>
 #include <sys/stat.h>
 
 namespace foreshard {
@@ -21,37 +17,17 @@ namespace {
 constexpr Nanos kPlanPatience = 10s;
 constexpr Nanos kDeployPatience = 60s;
 
-Bytes settingsAsWritten(const Bytes& stored)
-{
-    Bytes settings = withoutStoredPlan(stored);
-    if (settings.ends_with(kCurrentRulesLine)) settings.erase(settings.rfind(kCurrentRulesLine));
-    return settings;
-}
-
 // Only the query comes from the client. Other settings could start programs on the machines.
-Result<Bytes> settingsWithQuery(const Roster& roster, const std::string& sql)
+Result<RunWords> wantedWords(const JobDeployment& job)
 {
-    const std::string query = formatConfigLine("query", {ConfigValue::Kind::kString, {sql}});
-    if (roster.awaitsJob)
-        return withSqlText(settingsAsWritten(roster.settings) + "[run]\n" + query);
-    if (queryOfSettings(roster.settings).empty())
+    const ManageJobCommand& command = job.request.command;
+    if (command.action == JobAction::kRollBack) return decodeSettings(job.request.target.settings);
+    FS_TRY(RunWords words, decodeSettings(job.here.roster.settings));
+    if (!job.here.roster.awaitsJob && words.sql.empty())
         return Error{Errc::kUnsupported, "the cluster's job is defined by flags"}.withAdvice(
             "replace it with `foreshard cluster settings` on one of its machines");
-    std::istringstream lines(settingsAsWritten(roster.settings));
-    Bytes settings;
-    for (std::string line; std::getline(lines, line); settings += line + '\n')
-        if (const auto parsed = parseConfigLine(line, 0); parsed.ok() && parsed->key == "query")
-            line = query;
-    return withSqlText(settings);
-}
-
-Result<Bytes> wantedSettings(const JobDeployment& job)
-{
-    const TaskRequest& request = job.request;
-    if (request.command.action == JobAction::kRescale) return Bytes();
-    if (request.command.action == JobAction::kRollBack)
-        return settingsAsWritten(request.target.settings);
-    return settingsWithQuery(job.here.roster, request.command.sql);
+    FS_TRY(words.sql, sqlToStore(command.sql));
+    return words;
 }
 
 Roster rosterOfVersion(Roster roster, const StoredVersion& version)
@@ -111,21 +87,23 @@ Result<ClusterChange::Options> changeOptionsOf(const JobDeployment& job)
 {
     const TaskRequest& request = job.request;
     const ManageJobCommand& command = request.command;
-    ClusterChange::Options options{{},
+    ClusterChange::Options options{job.host,
+                                   job.folder,
                                    job.here,
+                                   {},
+                                   job.here.roster.partitions,
+                                   {},
                                    request.isDryRun ? kPlanPatience : kDeployPatience,
                                    command.acceptPartial,
                                    GenerationTask{job.say, job.isCancelled, request.isFailing},
                                    request.sinkStreams};
-    InitFlags& flags = options.flags;
-    flags.folder = job.folder;
-    flags.configFile = [] { return std::string(); };
-    flags.roster.partitions =
-        command.action == JobAction::kRescale ? command.partitions : job.here.roster.partitions;
-    FS_TRY(flags.settings, wantedSettings(job));
-    if (command.action == JobAction::kRollBack) {
-        FS_TRY(const RunWords target, runWordsOf(request.target.settings));
-        flags.previousPlan = target.storedPlan;
+    if (command.action == JobAction::kRescale) {
+        options.partitions = command.partitions;
+    } else {
+        FS_TRY(RunWords wanted, wantedWords(job));
+        options.previousPlan = std::exchange(wanted.storedPlan, {});
+        wanted.currentRules = true;
+        options.wanted = std::move(wanted);
     }
     const bool skipsSavepoint = static_cast<JobMethod>(command.method) == JobMethod::kReprocess;
     if (hasSavepoint(request.target) && !skipsSavepoint)
@@ -170,7 +148,7 @@ Status JobDeployment::deleteExpiredGeneration() const
     NextGeneration old;
     old.roster = rosterOfVersion(here.roster, version);
     old.roster.generation = storageOf(old.roster);
-    FS_TRY(old.words, runWordsOf(version.settings));
+    FS_TRY(old.words, decodeSettings(version.settings));
     FS_TRY(const GenerationNote note, GenerationNote::of(old));
     return note.deleteGeneration(here.roster);
 }

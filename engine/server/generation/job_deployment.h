@@ -1,11 +1,12 @@
 #pragma once
 // Translates a client's task for the planner (docs/jobs/changing-a-job.md). Calls block.
-#include "app/cli/cluster/cluster_command.h"
 #include "engine/server/deploy/task_messages.h"
+#include "engine/server/generation/cluster_change.h"
 
 namespace foreshard {
 
 struct JobDeployment {
+    ChangeHost host;
     MachineFolder folder;
     Membership here;
     TaskRequest request;
