@@ -79,7 +79,7 @@ void ConfigFile::check(const std::string& section, const std::string& key, const
 
 std::vector<CLI::ConfigItem> ConfigFile::itemsOf(const std::vector<ConfigEntry>& entries) const
 {
-    std::vector<CLI::ConfigItem> items;
+    std::vector<CLI::ConfigItem> found;
     CLI::ConfigItem ofSources{{"run"}, "set", {}};  // NAME.key = "customer"
     for (const auto& [section, key, value, line, lastLine] : entries) {
         if (!section.empty() && commandOf(app_, section) == nullptr)
@@ -94,22 +94,22 @@ std::vector<CLI::ConfigItem> ConfigFile::itemsOf(const std::vector<ConfigEntry>&
         const ConfigPlace place{line, key};
         check(section, key, value, place);
         places_[key] = place;
-        CLI::ConfigItem& item = items.emplace_back();
+        CLI::ConfigItem& item = found.emplace_back();
         if (!section.empty()) item.parents = {section};
         item.name = key;
         item.inputs = value.texts;
     }
-    if (!ofSources.inputs.empty()) items.push_back(ofSources);
-    return items;
+    if (!ofSources.inputs.empty()) found.push_back(ofSources);
+    return found;
 }
 
 std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
 {
     const auto entries = parseConfig(std::string(std::istreambuf_iterator<char>(input), {}));
     if (!entries.ok()) throw ConfigRefusal(entries.error());
-    std::vector<CLI::ConfigItem> items = itemsOf(*entries);
+    std::vector<CLI::ConfigItem> found = itemsOf(*entries);
     std::string said;
-    for (const CLI::ConfigItem& item : items) {
+    for (const CLI::ConfigItem& item : found) {
         const bool ofSources = item.name == "set";
         if (!ofSources) said += " " + item.name + "=";
         for (const std::string& text : item.inputs) {
@@ -118,7 +118,7 @@ std::vector<CLI::ConfigItem> ConfigFile::from_config(std::istream& input) const
         }
     }
     std::fprintf(stderr, "foreshard: configured:%s\n", printable(said).c_str());
-    return items;
+    return found;
 }
 
 std::optional<Error> ConfigFile::locate(const Error& error) const

@@ -45,7 +45,7 @@ std::string adviceOnToml(std::string_view cause)
         return "write each section and setting once, and several values as a list";
     if (cause.contains("utf-8")) return "save the file as UTF-8";
     if (cause.contains("string")) return R"(check its quotes; use """ around several lines)";
-    return R"(write `name = value`, with a "string", a number, true or false, or a list of strings)";
+    return R"(write `name = value`, with a "string", a number, true or false, or a list)";
 }
 
 Error tomlError(std::string_view text, const toml::parse_error& error)

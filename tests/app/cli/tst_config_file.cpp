@@ -93,7 +93,8 @@ private Q_SLOTS:
 
     void valuesOnSeveralLines_areTheSameWithByteOrderMarkAndCrLf()
     {
-        const QByteArray clean = "[run]\nsource = \"\"\"\na\nb\"\"\"\ndrill = [\n  'x',\n  'y',\n]\n";
+        const QByteArray clean =
+            "[run]\nsource = \"\"\"\na\nb\"\"\"\ndrill = [\n  'x',\n  'y',\n]\n";
         for (const QByteArray& text :
              {clean, QByteArray("\xEF\xBB\xBF" + QByteArray(clean).replace("\n", "\r\n"))}) {
             const std::vector<ConfigEntry> entries = *parseConfig(text.toStdString());

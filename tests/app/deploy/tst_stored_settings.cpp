@@ -10,7 +10,7 @@ using namespace foreshard;
 
 namespace {
 
-using Texts = std::vector<std::string>;
+using SettingNames = std::vector<std::string>;
 
 constexpr char kTextOfFormatFive[] =
     "\n[run]\r\n"
@@ -60,7 +60,7 @@ private Q_SLOTS:
         const Bytes typed = encodeSettings(wordsOfFormatFive());
         const RunWords read = *decodeSettings(kTextOfFormatFive);
 
-        QCOMPARE(differingSettings(read, wordsOfFormatFive()), Texts{});
+        QCOMPARE(differingSettings(read, wordsOfFormatFive()), SettingNames{});
         QCOMPARE(read.dialect, wordsOfFormatFive().dialect);
         QCOMPARE(read.nodes, 0U);
         QCOMPARE(encodeSettings(read), typed);
@@ -85,7 +85,8 @@ private Q_SLOTS:
         words.rewrittenStreams = {7};
 
         QCOMPARE(encodeSettings(words), stored);
-        QCOMPARE(differingSettings({}, *decodeSettings(stored)), (Texts{"predictor", "query"}));
+        QCOMPARE(differingSettings({}, *decodeSettings(stored)),
+                 (SettingNames{"predictor", "query"}));
     }
 
     void unknownOrDamagedSettings_areRefused()
@@ -113,14 +114,14 @@ private Q_SLOTS:
         CLI::App engine;
         engine.set_help_flag();
         addEngineOptions(engine, words);
-        Texts unstored;
+        SettingNames unstored;
         for (const CLI::Option* option : engine.get_options())
             if (const std::string name = option->get_lnames().front(); !isStoredSetting(name))
                 unstored.push_back(name);
         std::ranges::sort(unstored);
 
-        QCOMPARE(unstored,
-                 (Texts{"checkpoints", "data", "members", "members-at", "nodes", "scenario"}));
+        QCOMPARE(unstored, (SettingNames{"checkpoints", "data", "members", "members-at", "nodes",
+                                         "scenario"}));
     }
 
     void rollingUpgrade_refusesNewSettings()
