@@ -66,6 +66,7 @@ bool concernsMachines(const CommandBody& body)
            || std::holds_alternative<InviteMachineCommand>(body)
            || std::holds_alternative<RemoveMachineCommand>(body)
            || std::holds_alternative<MachineLogCommand>(body)
+           || std::holds_alternative<TestAlertCommand>(body)
            || std::holds_alternative<InvitationCommand>(body);
 }
 
@@ -167,15 +168,40 @@ public:
 
     bool hasCatalog() const { return keeper_ != nullptr; }
 
+    std::vector<ClusterSnapshot> statuses()
+    {
+        std::vector<ClusterSnapshot> all;
+        isSampling_ = true;
+        for (const CatalogEntry& entry : entries_) {
+            const CatalogObject* const owner =
+                entry.hasJob() ? set_.catalog_->ownerOfJob(entry.generation) : nullptr;
+            // A change reports the problems of its reprocessing job.
+            if (owner == nullptr || !owner->job.host.empty()) continue;
+            const auto job = set_.jobs_.find(entry.generation);
+            std::optional<ClusterSnapshot> known;
+            if (job != set_.jobs_.end() && job->second->coordinator() != nullptr)
+                known = job->second->coordinator()->snapshot();
+            ClusterSnapshot& status = known ? all.emplace_back(*std::move(known)) : all.emplace_back();
+            status.wallMs = port_.env.strand.wallNow();
+            status.jobName = entry.name;
+            status.catalog = {entry};
+        }
+        isSampling_ = false;
+        return all;
+    }
+
 private:
     void lead(JobMachine& job, const CatalogObject& owner)
     {
         const std::uint64_t id = owner.job.id;
-        const auto describe = [this, id](ClusterSnapshot& status) {
-            complete(status);
+        const bool isDiagnosed = !job.isPinned();
+        const auto describe = [this, id, isDiagnosed](ClusterSnapshot& status) {
             status.job.generation = id;
             if (const CatalogObject* const now = set_.catalog_->ownerOfJob(id))
                 status.jobName = set_.catalog_->fullName(*now);
+            if (isSampling_) return;
+            complete(status);
+            if (set_.diagnose_ && isDiagnosed) status.diagnosis = set_.diagnose_(status.jobName);
         };
         const auto& servicesOf = set_.options_.servicesOf;
         job.lead(port_, describe,
@@ -265,6 +291,7 @@ private:
     std::vector<CatalogEntry> entries_;
     std::optional<CatalogEntry> deployed_;
     Nanos listAt_{0};
+    bool isSampling_ = false;  // a copy of the catalog for each job would take quadratic time
     Lifetime lifetime_;
 };
 
@@ -305,6 +332,16 @@ void JobSet::askJob(const std::string& key, const RosterAsked& asked,
                     const std::function<void(RosterAnswered)>& answer)
 {
     if (leader_ != nullptr && leader_->hasCatalog()) leader_->changes().ask(key, asked, answer);
+}
+
+void JobSet::showDiagnoses(std::function<Diagnosis(const std::string&)> diagnose)
+{
+    diagnose_ = std::move(diagnose);
+}
+
+std::vector<ClusterSnapshot> JobSet::statuses()
+{
+    return leader_ != nullptr ? leader_->statuses() : std::vector<ClusterSnapshot>();
 }
 
 void JobSet::remove(std::uint64_t id)

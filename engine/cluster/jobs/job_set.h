@@ -40,6 +40,11 @@ public:
     void askJob(const std::string& key, const RosterAsked& asked,
                 const std::function<void(RosterAnswered)>& answer);
     bool leads() const { return leader_ != nullptr; }
+    // `diagnose` is given a job's name, and completes the status that clients receive.
+    void showDiagnoses(std::function<Diagnosis(const std::string&)> diagnose);
+    // One for each job, if this machine leads. Its catalog has only the job's own entry, and that
+    // is all that is known of a job whose coordinator has no status yet.
+    std::vector<ClusterSnapshot> statuses();
 
 private:
     class Leader;
@@ -53,6 +58,7 @@ private:
     bool drain(const Machine& machine);
 
     Options options_;
+    std::function<Diagnosis(const std::string&)> diagnose_;
     PartitionMachine* machine_ = nullptr;
     Leader* leader_ = nullptr;
     SharedJobCatalog catalog_;                                   // null until a leader has answered

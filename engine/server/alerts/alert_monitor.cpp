@@ -3,6 +3,7 @@
 #include "engine/common/env/real/system_random.h"
 #include "engine/common/model/data_directory.h"
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/status/job_findings.h"
 #include "engine/server/alerts/alert_sender.h"
 
 #include <filesystem>
@@ -51,14 +52,13 @@ void AlertMonitor::setLoadHistory(const LoadSeries& history)
     strand_.post([this, history] { core_.setLoadHistory(history); });
 }
 
-void AlertMonitor::observe(ClusterSnapshot status)
+void AlertMonitor::observe(ClusterSnapshot status, std::vector<ClusterSnapshot> jobs)
 {
-    strand_.post([this, status = std::move(status)] {
-        job_ = status.dataDirectory;
-        Diagnosis diagnosis = core_.observe(status, {settings_.lagMs, settings_.isBatch});
-        record(std::move(diagnosis), {.nowMs = status.wallMs,
-                                      .lagMs = status.flow.lagMs,
-                                      .missingRows = core_.newlyMissingRows()});
+    jobs.insert(jobs.begin(), std::move(status));
+    strand_.post([this, all = std::move(jobs)] {
+        job_ = all.front().dataDirectory;
+        record(core_.observe(all, {settings_.lagMs, settings_.isBatch}),
+               {.nowMs = all.front().wallMs});
     });
 }
 
@@ -68,22 +68,44 @@ void AlertMonitor::observeSilence(Finding finding, std::string job, bool notifie
         job_ = job;
         Diagnosis diagnosis{"State unknown: " + finding.text, {finding}};
         if (notifies)
-            return record(std::move(diagnosis), {.nowMs = strand_.wallNow(), .isComplete = false});
+            return record({std::move(diagnosis)},
+                          {.nowMs = strand_.wallNow(), .isComplete = false});
         current_ = std::move(diagnosis);
         publish();
     });
 }
 
-void AlertMonitor::record(Diagnosis diagnosis, IncidentBook::Observation seen)
+void AlertMonitor::record(ClusterDiagnosis::Outcome outcome, IncidentBook::Observation seen)
 {
-    for (const Finding& one : diagnosis.findings)
-        if (log_ && one.isAlert()
-            && std::ranges::count(current_.findings, one.code, &Finding::code) == 0)
+    // The book is also told of a calm cluster, so that incidents end.
+    std::map<std::string, std::vector<Finding>> byJob;
+    byJob.try_emplace("");
+    for (const Finding& one : outcome.cluster.findings) {
+        const std::string job = jobNamedIn(one.text);
+        const auto isSame = [&](const Finding& known) {
+            return known.code == one.code && jobNamedIn(known.text) == job;
+        };
+        if (log_ && one.isAlert() && std::ranges::none_of(current_.findings, isSame))
             log_(LogLevel::kInfo, "alert: " + one.code + ": " + one.text);
-    current_ = std::move(diagnosis);
-    seen.findings = current_.findings;
-    if (!seen.findings.empty()) seen.newId = SystemRandom().next() >> 12U;  // exact in JSON
-    book_.observe(seen);
+        byJob[job].push_back(one);
+    }
+    std::int64_t longestLagMs = 0;
+    for (const auto& [name, job] : outcome.jobs)
+        longestLagMs = std::max(longestLagMs, job.lagMs);
+    for (const auto& [name, findings] : byJob) {
+        const ClusterDiagnosis::Job& job = outcome.jobs[name];
+        seen.findings = findings;
+        // A fault of a machine or of the broker delays any job.
+        seen.lagMs = name.empty() ? longestLagMs : job.lagMs;
+        seen.missingRows = job.missingRows;
+        if (!findings.empty()) seen.newId = SystemRandom().next() >> 12U;  // exact in JSON
+        book_.observe(seen);
+    }
+    current_ = std::move(outcome.cluster);
+    {
+        const std::lock_guard lock(mutex_);
+        jobs_ = std::move(outcome.jobs);
+    }
     notify();
     publish();
 }
@@ -112,6 +134,18 @@ Diagnosis AlertMonitor::diagnosis() const
 {
     const std::lock_guard lock(mutex_);
     return shown_;
+}
+
+Diagnosis AlertMonitor::diagnosisOf(const std::string& job) const
+{
+    const std::string name = printable(job);
+    const std::lock_guard lock(mutex_);
+    const auto known = jobs_.find(name);
+    Diagnosis own = known != jobs_.end() ? known->second.diagnosis : Diagnosis{"Starting"};
+    own.incidents = incidentsOfJob(name, shown_.incidents);
+    own.alertTarget = shown_.alertTarget;
+    own.alertProblem = shown_.alertProblem;
+    return own;
 }
 
 std::string AlertMonitor::jobName() const

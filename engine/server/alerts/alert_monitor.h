@@ -4,7 +4,7 @@
 // blocks except finish().
 #include "engine/server/alerts/alert_settings.h"
 #include "engine/server/alerts/incident_file.h"
-#include "engine/server/diagnosis/diagnosis_core.h"
+#include "engine/server/diagnosis/cluster_diagnosis.h"
 
 namespace foreshard {
 
@@ -20,12 +20,15 @@ public:
 
     void configure(AlertSettings settings);
     void setLoadHistory(const LoadSeries& history);
-    void observe(ClusterSnapshot status);
+    // `jobs`: the statuses of the jobs that have a name.
+    void observe(ClusterSnapshot status, std::vector<ClusterSnapshot> jobs = {});
     // There is no status, for the reason in `finding`. `notifies`: false if another machine does.
     void observeSilence(Finding finding, std::string job, bool notifies);
     // Takes the incidents of another machine, and everything else from the leader.
     void adopt(Diagnosis other, bool isOfLeader);
     Diagnosis diagnosis() const;
+    // Of the job with that name, while this machine observes it.
+    Diagnosis diagnosisOf(const std::string& job) const;
     void sendTest(Done done);
     // Waits up to ten seconds for the pending notifications, unless the last attempt has failed.
     void finish();
@@ -34,7 +37,7 @@ public:
     StrandThread& strand() { return strand_; }
 
 private:
-    void record(Diagnosis diagnosis, IncidentBook::Observation seen);
+    void record(ClusterDiagnosis::Outcome outcome, IncidentBook::Observation seen);
     void publish();
     void notify();
     void delivered(const Incident& incident, const Status& outcome);
@@ -45,7 +48,7 @@ private:
     AlertSettings settings_;
     LogSink log_;
     std::string job_;  // as the status names it
-    DiagnosisCore core_;
+    ClusterDiagnosis core_;
     IncidentFile file_;
     IncidentBook book_;
     Diagnosis current_;
@@ -56,8 +59,9 @@ private:
         std::string problem;
     } delivery_;
 
-    mutable std::mutex mutex_;  // guards shown_
+    mutable std::mutex mutex_;  // guards shown_ and jobs_
     Diagnosis shown_;
+    std::map<std::string, ClusterDiagnosis::Job> jobs_;
     std::atomic<bool> isCancelled_{false};
     std::optional<StrandThread> sender_;
     StrandThread strand_{"fs-alerts"};

@@ -11,7 +11,7 @@ namespace foreshard {
 namespace {
 
 constexpr WallMillis kStoredEveryMs = 30'000;
-constexpr std::size_t kIncidentFileBytesMax = 1U << 20U;
+constexpr std::size_t kIncidentFileBytesMax = 8U << 20U;
 
 Result<IncidentBook> readIncidents(const std::string& path)
 {

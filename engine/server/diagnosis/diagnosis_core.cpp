@@ -32,10 +32,7 @@ std::string lagPhrase(const ClusterSnapshot& status, const FlowTrend& trend,
 std::string idleReason(const ClusterSnapshot& status)
 {
     if (status.state == EngineState::kFailed) return "Failed";
-    if (status.job.phase == JobPhase::kNoJob)
-        return std::ranges::any_of(status.catalog, &CatalogEntry::hasJob)
-                   ? "Runs the jobs of its catalog"
-                   : "No job yet";
+    if (status.job.phase == JobPhase::kNoJob) return "No job yet";
     if (status.state == EngineState::kDone) return status.source.end ? "Finished" : "Stopped";
     if (isBeingChanged(status)) return "Being changed";
     if (status.job.phase == JobPhase::kStopped) return "Paused";
@@ -148,11 +145,11 @@ std::string DiagnosisCore::summaryOf(const ClusterSnapshot& status,
         return entry.second.symptom.blocks && entry.second.lastMs == status.wallMs;
     });
     if (lead.empty() && isBlocked) lead = "Stalled";
-    if (diagnosis.findings.empty()) return lead.empty() ? "Caught up" : lead;
+    if (diagnosis.findings.empty()) return lead.empty() ? kCaughtUpSummary : lead;
     const Finding& first = diagnosis.findings.front();
     if (lead.empty() && first.code == finding::kWatermarkHeld) lead = "Results wait";
     if (lead.empty() && first.code == finding::kOutputInError) lead = "Needs attention";
-    return (lead.empty() ? "Caught up, but " : lead + ": ") + first.text;
+    return (lead.empty() ? kCaughtUpSummary + std::string(", but ") : lead + ": ") + first.text;
 }
 
 std::uint64_t DiagnosisCore::newlyMissingRows() const

@@ -6,6 +6,9 @@
 
 namespace foreshard {
 
+// How the summary of a job begins while its results are current.
+inline constexpr char kCaughtUpSummary[] = "Caught up";
+
 struct DiagnosisLimits {
     std::int64_t lagMs = 10'000;
     bool isBatch = false;  // the job ends with its input, so that lag is no alert

@@ -154,24 +154,19 @@ void addMachineFaults(const ClusterSnapshot& status, Symptoms& all)
         }
 }
 
-void addStoppedJobs(const ClusterSnapshot& status, Symptoms& all)
+// The last resort, for a job that has no status or whose problem no other rule explains.
+void addUnexplainedStop(const ClusterSnapshot& status, Symptoms& all)
 {
-    const auto isDown = [](const CatalogEntry& one) {
-        // A change reports the problems of its own job.
-        return one.hasJob() && one.kind != "reprocessing" && (!one.runs() || !one.problem.empty());
-    };
-    const auto first = std::ranges::find_if(status.catalog, isDown);
-    if (first == status.catalog.end()) return;
-    const std::ptrdiff_t others = std::ranges::count_if(status.catalog, isDown) - 1;
-    all.push_back(
-        {{.code = finding::kJobDown,
-          .severity = kError,
-          .text = first->kind + ' ' + shown(first->name)
-                  + (others > 0 ? " and " + std::to_string(others) + " more jobs" : "") + ": "
-                  + (first->problem.empty() ? first->state : shown(first->problem)),
-          .advice = "list the jobs with `ctl jobs`, and use `ctl --job NAME events`"},
-         kRestartLastsMs,
-         false});
+    const auto job = std::ranges::find(status.catalog, status.jobName, &CatalogEntry::name);
+    const auto isError = [](const Symptom& one) { return one.finding.severity == kError; };
+    if (job == status.catalog.end() || (job->runs() && job->problem.empty())
+        || status.job.phase == JobPhase::kStopped || std::ranges::any_of(all, isError))
+        return;
+    all.push_back({{.code = finding::kJobDown,
+                    .severity = kError,
+                    .text = job->problem.empty() ? "the job is " + job->state : shown(job->problem),
+                    .advice = "run `foreshard ctl" + jobFlagOf(status) + " events`"},
+                   kRestartLastsMs});
 }
 
 void addOutputsInError(const ClusterSnapshot& status, Symptoms& all)
@@ -248,7 +243,8 @@ void addLosses(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& 
     };
     if (recent(&Counts::lost) > 0)
         all.push_back({{finding::kInputLost, kError, "input was deleted before it was read",
-                        "run `foreshard rejects --reason lost-input`, and raise the retention"}});
+                        "run `foreshard rejects" + jobFlagOf(status)
+                            + " --reason lost-input`, and raise the retention"}});
     const double rejected = recent(&Counts::rejected);
     const double input = recent(&Counts::read) + rejected;
     const std::string& last = status.source.lastReject;  // empty after a worker's restart
@@ -256,7 +252,8 @@ void addLosses(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& 
         all.push_back({{finding::kRowsRejected, kWarning,
                         spokenPercent(rejected / input) + " of the new rows are rejected"
                             + (last.empty() ? "" : ": " + shown(last)),
-                        "run `foreshard rejects`, and correct the producer or the table"}});
+                        "run `foreshard rejects" + jobFlagOf(status)
+                            + "`, and correct the producer or the table"}});
     if (const double late = recent(&Counts::late); late > std::max(1.0, kLossShareMax * input))
         all.push_back({{finding::kRowsLate, kWarning,
                         wholeNumber(late) + " rows were dropped as late in the last seconds",
@@ -265,7 +262,7 @@ void addLosses(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& 
     if (recent(&Counts::deadLetters) > 0)
         all.push_back({{finding::kDeadLetters, kWarning,
                         "the operator fails on some records, which are skipped",
-                        "run `foreshard deadletter`"}});
+                        "run `foreshard deadletter" + jobFlagOf(status) + '`'}});
 }
 
 void addValueErrors(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& all)
@@ -370,7 +367,7 @@ Symptoms faultsOf(const ClusterSnapshot& status)
     addOutputsInError(status, all);
     addMachineFaults(status, all);
     if (status.job.phase != JobPhase::kNoJob) addStoppedShards(status, all);
-    addStoppedJobs(status, all);
+    addUnexplainedStop(status, all);
     return all;
 }
 

@@ -4,6 +4,7 @@
 #include "engine/common/model/scaling/field_codec.h"
 #include "engine/common/model/spoken_numbers.h"
 #include "engine/common/model/status/finding_codes.h"
+#include "engine/common/model/status/job_findings.h"
 
 #include <algorithm>
 
@@ -23,6 +24,7 @@ static auto fieldsOf(Incident& one)
 namespace {
 
 constexpr WallMillis kNotifiedWithinMs = 86'400'000;
+constexpr WallMillis kRecentIncidentMs = 600'000;
 constexpr WallMillis kObservationGapMs = 12'000;
 constexpr std::int64_t kLateResultsMs = 2000;
 constexpr char kFlowGroup[] = "flow";
@@ -99,7 +101,10 @@ Incident& IncidentBook::incidentFor(const Finding& finding, const Observation& s
 {
     WallMillis beganMs = finding.sinceMs;
     for (Incident& one : incidents_) {
-        if (groupOf(one.causes.front().code) != groupOf(finding.code)) continue;
+        const IncidentCause& cause = one.causes.front();
+        if (groupOf(cause.code) != groupOf(finding.code)
+            || jobNamedIn(cause.text) != jobNamedIn(finding.text))
+            continue;
         if (!one.isOver) return one;
         beganMs = std::clamp(one.seenMs, std::min(beganMs, seen.nowMs), seen.nowMs);
     }
@@ -137,8 +142,11 @@ void IncidentBook::trim()
 {
     std::ranges::stable_sort(incidents_, {},
                              [](const Incident& one) { return std::pair(one.beganMs, one.id); });
-    while (incidents_.size() > kIncidentsMax) {
+    while (incidents_.size() > kIncidentsKept) {
         const auto over = std::ranges::find_if(incidents_, &Incident::isOver);
+        const bool isOld = over != incidents_.end()
+                           && incidents_.back().seenMs - over->seenMs > kRecentIncidentMs;
+        if (!isOld && incidents_.size() <= kIncidentsMax) return;
         incidents_.erase(over == incidents_.end() ? incidents_.begin() : over);
     }
 }

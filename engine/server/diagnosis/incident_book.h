@@ -11,11 +11,14 @@ namespace foreshard {
 
 class IncidentBook {
 public:
-    static constexpr std::size_t kIncidentsMax = 40;
+    // Further incidents are kept while they are open or recent, since many jobs can fail at once.
+    static constexpr std::size_t kIncidentsKept = 40;
+    static constexpr std::size_t kIncidentsMax = 500;
     static constexpr std::size_t kCausesMax = 6;
     // An alert that returns sooner continues its incident.
     static constexpr WallMillis kQuietMs = 15'000;
 
+    // Of one job.
     struct Observation {
         WallMillis nowMs = 0;
         std::span<const Finding> findings = {};

@@ -5,6 +5,8 @@
 #include "engine/common/model/status/finding_codes.h"
 #include "engine/common/model/status/time_shares.h"
 
+#include <cctype>
+
 namespace foreshard {
 namespace {
 
@@ -56,8 +58,8 @@ std::string adviceOnCapacity(const ClusterSnapshot& status)
     });
     const std::uint64_t useful = std::min(inputs, static_cast<std::uint64_t>(nodes));
     if (useful <= status.partitions.size()) return "rebalance, or add processors or machines";
-    return "more partitions would read the input in parallel: run `foreshard ctl job repartition "
-           + std::to_string(useful) + '`';
+    return "more partitions would read the input in parallel: run `foreshard ctl"
+           + jobFlagOf(status) + " job repartition " + std::to_string(useful) + '`';
 }
 
 class LagAnalysis {
@@ -216,6 +218,20 @@ private:
 };
 
 }  // namespace
+
+std::string jobFlagOf(const ClusterSnapshot& status)
+{
+    if (status.jobName.empty()) return {};
+    const std::string name = printable(status.jobName);
+    const bool isPlain = std::ranges::all_of(name, [](unsigned char letter) {
+        return std::isalnum(letter) != 0 || letter == '_' || letter == '.' || letter == '-';
+    });
+    if (isPlain) return " --job " + name;
+    std::string quoted;
+    for (const char letter : name)
+        quoted += letter == '\'' ? std::string("'\\''") : std::string(1, letter);
+    return " --job '" + quoted + '\'';
+}
 
 std::optional<Finding> starvedMachine(std::span<const TimeShare> time)
 {

@@ -11,5 +11,7 @@ Finding causeOfLag(const ClusterSnapshot& status, const FlowTrend& trend);
 // For a job that keeps up: its state exceeds the memory, and that takes much of its time.
 std::optional<Finding> expensiveSpilling(const ClusterSnapshot& status, bool isBehind);
 std::optional<Finding> starvedMachine(std::span<const TimeShare> time);
+// For the commands in advice: " --job NAME", or nothing for a job without a name.
+std::string jobFlagOf(const ClusterSnapshot& status);
 
 }  // namespace foreshard

@@ -1,6 +1,7 @@
 #include "engine/server/monitor/metrics_page.h"
 
 #include "engine/common/model/plain_text.h"
+#include "engine/common/model/status/job_findings.h"
 #include "engine/common/model/status/time_shares.h"
 
 #include <algorithm>
@@ -28,6 +29,8 @@ public:
     {
         addSample(name, help, static_cast<double>(value), labels);
     }
+    // Labels the following samples. Empty: they are of the cluster, or of its job without a name.
+    void setJob(std::string job) { job_ = std::move(job); }
     std::string text() const { return prometheus::TextSerializer().Serialize(families_); }
 
 private:
@@ -39,11 +42,13 @@ private:
         if (fresh) families_.push_back({std::string(name), help, type, {}});
         prometheus::ClientMetric& sample = families_[place->second].metric.emplace_back();
         sample.label = labels;
+        if (!job_.empty()) sample.label.push_back({"job_name", job_});
         sample.counter.value = sample.gauge.value = value;
     }
 
     std::vector<prometheus::MetricFamily> families_;
     std::map<std::string_view, std::size_t> places_;
+    std::string job_;
 };
 
 double seconds(std::int64_t ms) { return static_cast<double>(ms) / 1e3; }
@@ -319,8 +324,6 @@ void addTotals(Families& out, const ClusterSnapshot& snapshot)
         out.add("foreshard_last_recovery_seconds", "Duration of the latest recovery or move.",
                 seconds(snapshot.recoveries.back().totalMs));
     out.add("foreshard_box_bytes", "Disk space used by the buffer boxes.", snapshot.boxBytes);
-    out.add("foreshard_disk_free_bytes", "Free space on the data directory's disk.",
-            snapshot.diskFreeBytes);
     out.add("foreshard_refused_messages_total",
             "Messages refused because their sender is not authorized.", snapshot.refusedMessages);
 }
@@ -387,56 +390,47 @@ void addCapacity(Families& out, const CapacitySnapshot& capacity)
             totals.lateRecordsSaved);
 }
 
-void addDiagnosis(Families& out, const ClusterSnapshot& snapshot)
+void addLagAndWork(Families& out, const ClusterSnapshot& snapshot)
 {
     out.add("foreshard_lag_seconds", "Age of the oldest record that the sink has not committed.",
             seconds(snapshot.flow.lagMs));
     for (const TimeShare& one : summedTime(snapshot.time, false))
         out.add("foreshard_work_ratio", "Time spent on each kind of work; 1 is one thread.",
                 ofOneNode(one.load), {{"kind", nameOf(one.kind)}});
-    const Diagnosis& diagnosis = snapshot.diagnosis;
-    std::set<std::pair<std::string, std::string>> shown;
-    for (const Finding& one : diagnosis.findings)
-        if (shown.emplace(one.code, one.machine).second)
+}
+
+void addDiagnosis(Families& out, const Diagnosis& diagnosis)
+{
+    std::set<std::array<std::string, 3>> shown;
+    for (const Finding& one : diagnosis.findings) {
+        const std::string job = labelOf(jobNamedIn(one.text));
+        out.setJob(job);
+        if (shown.insert({job, one.code, one.machine}).second)
             out.add("foreshard_finding", "1 for each current finding of the diagnosis.", 1,
                     {{"code", one.code},
                      {"severity", nameOf(one.severity)},
                      {"machine", labelOf(one.machine)}});
+    }
+    out.setJob({});
     out.add("foreshard_open_incidents", "Incidents that have not ended.",
             std::ranges::count(diagnosis.incidents, false, &Incident::isOver));
     out.add("foreshard_notification_problem", "1 while notifications cannot be delivered.",
             !diagnosis.alertProblem.empty());
 }
 
-}  // namespace
+// Until the edge has reported to a new control its figures are zeros, and no box is that small.
+bool hasFigures(const ClusterSnapshot& snapshot) { return snapshot.boxBytes > 0; }
 
-std::string followerMetricsPage(const ProcessFacts& process, bool hasLeader)
+void addJob(Families& out, const ClusterSnapshot& snapshot)
 {
-    Families out;
-    addProcess(out, process, hasLeader);
-    return out.text();
-}
-
-std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snapshot)
-{
-    Families out;
-    addProcess(out, process, snapshot.seq > 0);
-    // A cluster without a deployed job has no worker to wait for.
-    addState(out, snapshot.job.phase == JobPhase::kNoJob ? EngineState::kRunning : process.state);
     for (const PartitionSnapshot& partition : snapshot.partitions)
         addPartition(out, partition);
-    for (const CatalogEntry& entry : snapshot.catalog)
-        if (entry.hasJob()) addCatalogJob(out, entry);
-    if (snapshot.diagnosis.isKnown()) addDiagnosis(out, snapshot);
-    // Until the edge has reported to a new control its figures are zeros, and no box is that small.
-    if (snapshot.boxBytes == 0) return out.text();
+    if (!hasFigures(snapshot)) return;
     addSource(out, snapshot.source);
     addParts(out, snapshot.source.sight);
     addLatency(out, "applied", snapshot.latency);
     addLatency(out, "output", snapshot.outputLatency);
     if (snapshot.partitions.empty()) addShards(out, snapshot.shards);
-    for (const NodeSnapshot& node : snapshot.nodes)
-        addNode(out, node);
     // The operators' figures are in the states of the shards.
     const auto restoring =
         std::ranges::count(snapshot.shards, ShardState::kRestoring, &ShardSnapshot::state);
@@ -448,9 +442,49 @@ std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snap
     }
     addSink(out, snapshot.sink);
     addTotals(out, snapshot);
+}
+
+void addMachines(Families& out, const ClusterSnapshot& snapshot)
+{
+    for (const NodeSnapshot& node : snapshot.nodes)
+        addNode(out, node);
+    out.add("foreshard_disk_free_bytes", "Free space on the data directory's disk.",
+            snapshot.diskFreeBytes);
     addRaft(out, snapshot.raft);
     addPredictor(out, snapshot.predictor);
     addCapacity(out, snapshot.capacity);
+}
+
+}  // namespace
+
+std::string followerMetricsPage(const ProcessFacts& process, bool hasLeader)
+{
+    Families out;
+    addProcess(out, process, hasLeader);
+    return out.text();
+}
+
+std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snapshot,
+                        std::span<const ClusterSnapshot> jobs)
+{
+    Families out;
+    addProcess(out, process, snapshot.seq > 0);
+    // A cluster without a deployed job has no worker to wait for.
+    addState(out, snapshot.job.phase == JobPhase::kNoJob ? EngineState::kRunning : process.state);
+    for (const CatalogEntry& entry : snapshot.catalog)
+        if (entry.hasJob()) addCatalogJob(out, entry);
+    if (snapshot.diagnosis.isKnown()) {
+        addDiagnosis(out, snapshot.diagnosis);
+        addLagAndWork(out, snapshot);
+    }
+    addJob(out, snapshot);
+    if (hasFigures(snapshot)) addMachines(out, snapshot);
+    for (const ClusterSnapshot& job : jobs) {
+        out.setJob(labelOf(job.jobName));
+        addState(out, job.state);
+        if (!job.partitions.empty()) addLagAndWork(out, job);
+        addJob(out, job);
+    }
     return out.text();
 }
 

@@ -7,6 +7,7 @@
 #include "engine/common/env/real/process_stats.h"
 #include "engine/common/model/status/snapshot.h"
 
+#include <span>
 #include <string>
 
 namespace foreshard {
@@ -19,8 +20,9 @@ struct ProcessFacts {
     ProcessStats stats = {};
 };
 
-// `snapshot` is empty while there is no control.
-std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snapshot);
+// `snapshot` is empty while there is no control. The series of `jobs` have the label job_name.
+std::string metricsPage(const ProcessFacts& process, const ClusterSnapshot& snapshot,
+                        std::span<const ClusterSnapshot> jobs = {});
 // Of a machine that does not lead its cluster, and so has no snapshot. Omits the state.
 std::string followerMetricsPage(const ProcessFacts& process, bool hasLeader);
 

@@ -24,6 +24,7 @@ public:
     void follow(const Roster& roster);
     catalog::ClusterCatalog& catalog() { return catalog_; }
 
+    JobSet& jobSet() { return set_; }
     bool isIdle() const;
     // As those of Agent, for all jobs. `deployed` is drained at the same time.
     void drainWith(Agent& deployed, const std::function<void(bool)>& done);

@@ -107,7 +107,8 @@ void MachineAlerts::connect(PartitionMachine& machine)
                                           std::bind_front(&MachineAlerts::takeShared, this));
 }
 
-void MachineAlerts::tick(std::optional<ClusterSnapshot> status, bool leads)
+void MachineAlerts::tick(std::optional<ClusterSnapshot> status, std::vector<ClusterSnapshot> jobs,
+                         bool leads)
 {
     leads_ = leads;
     const std::string job = "cluster " + std::to_string(machine_->door().roster().cluster);
@@ -119,7 +120,7 @@ void MachineAlerts::tick(std::optional<ClusterSnapshot> status, bool leads)
     statusAt_ = statusAt_ + pause;
     if (status || !leads) statusAt_ = strand_.now();
     if (status) {
-        monitor_.observe(*std::move(status));
+        monitor_.observe(*std::move(status), std::move(jobs));
     } else if (const Nanos missed = strand_.now() - statusAt_; missed > kStatusMissedAfter) {
         monitor_.observeSilence({finding::kUnresponsive, EventSeverity::kError,
                                  "the leader " + self_.name + " cannot start the job",

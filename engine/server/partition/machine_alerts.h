@@ -1,7 +1,7 @@
 #pragma once
 // MachineAlerts is a machine's part in the diagnosis of its cluster. The leader evaluates the
-// status and shares the result, so that any machine can serve it, and report the loss of the
-// quorum. Lives on the machine's strand, as long as the process.
+// statuses of all jobs and shares the result, so that any machine can serve it, and report the loss
+// of the quorum. Lives on the machine's strand, as long as the process.
 #include "engine/cluster/partition/coordinator/partition_machine.h"
 #include "engine/server/alerts/alert_monitor.h"
 #include "engine/server/machine/machine_setup.h"
@@ -18,8 +18,9 @@ public:
     // Call before a service is added that refuses commands or replaces the status.
     void addTo(PartitionMachine::Options& machine);
     void connect(PartitionMachine& machine);
-    // Call once a second, with PartitionMachine::snapshot(). `leads`: the control log.
-    void tick(std::optional<ClusterSnapshot> status, bool leads);
+    // Call once a second, with PartitionMachine::snapshot() and JobSet::statuses(). `leads`: the
+    // control log.
+    void tick(std::optional<ClusterSnapshot> status, std::vector<ClusterSnapshot> jobs, bool leads);
     AlertMonitor& monitor() { return monitor_; }
 
 private:

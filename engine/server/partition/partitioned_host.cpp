@@ -267,6 +267,8 @@ private:
         machine_.emplace(*env_, std::move(machine), workers_);
         history_.connect(machine_->services());
         services_.alerts->connect(*machine_);
+        jobs_->jobSet().showDiagnoses(
+            std::bind_front(&AlertMonitor::diagnosisOf, &services_.alerts->monitor()));
         services_.forecasts->listen(machine_->services());
         connectWorkers();
         services_.drills = obeyDrills(*machine_, workers_, options_.folder, stopping_);
@@ -302,15 +304,16 @@ private:
         if (options_.metrics != nullptr && runsWorkers)
             options_.metrics->setNotReady(machine_->agent().whyNotReady());
         std::optional<ClusterSnapshot> snapshot = machine_->snapshot();
+        std::vector<ClusterSnapshot> jobs = jobs_->jobSet().statuses();
         if (MetricsServer* const metrics = options_.metrics; metrics != nullptr) {
             const ProcessFacts process{programVersion(),
                                        snapshot ? snapshot->state : EngineState::kStarting,
                                        startedMs, strand_.wallNow(), readProcessStats()};
-            metrics->publish(snapshot ? metricsPage(process, *snapshot)
+            metrics->publish(snapshot ? metricsPage(process, *snapshot, jobs)
                                       : followerMetricsPage(process, metrics->knowsLeader()));
         }
         if (keeper_ != nullptr) history_.tick(machine_->door().roster(), *keeper_, leads_);
-        if (!stopping_) services_.alerts->tick(std::move(snapshot), leads_);
+        if (!stopping_) services_.alerts->tick(std::move(snapshot), std::move(jobs), leads_);
     }
 
     // Starts `work` on the strand and returns what it reports; nothing after `timeout`.
