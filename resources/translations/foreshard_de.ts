@@ -101,6 +101,7 @@
     <message><source>Show the rows</source><translation>Zeilen zeigen</translation></message>
     <message><source>Show the connectors</source><translation>Konnektoren zeigen</translation></message>
     <message><source>Show the forecast</source><translation>Prognose zeigen</translation></message>
+    <message><source>Show the jobs</source><translation>Jobs zeigen</translation></message>
     <message><source>Show the shards</source><translation>Shards zeigen</translation></message>
     <message><source>Show the machines and logs</source><translation>Maschinen und Logs zeigen</translation></message>
     <message><source>Busy threads: %2, waiting for a processor: %3. Of that busy time: %1.</source><translation>Beschäftigte Threads: %2, auf einen Prozessor wartend: %3. Von dieser Arbeitszeit: %1.</translation></message>

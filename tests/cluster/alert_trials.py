@@ -1,8 +1,8 @@
 """Planted faults are named and notified, and a healthy job is not.
 
-Run `./dev cluster AlertProcess`, `AlertCluster`, `AlertWatching`, `AlertCalm` or
-`AlertMaintenance` as root on an idle machine. FORESHARD_SECONDS is the length of the calm run.
-Lower FORESHARD_COST on a computer that is too slow to clear the backlog.
+Run `./dev cluster AlertProcess`, `AlertCluster`, `AlertFileJob`, `AlertPsqlJob`, `AlertWatching`,
+`AlertCalm` or `AlertMaintenance` as root on an idle machine. FORESHARD_SECONDS is the length of the
+calm run. Lower FORESHARD_COST on a computer that is too slow to clear the backlog.
 """
 import json
 import math
@@ -13,9 +13,8 @@ import threading
 import time
 import unittest
 
-from alerting import AlertingTest
+from alerting import AlertingTest, NamedJobAlerting
 from cpu_group import CpuGroup
-from partitioned import worker_pids
 from postgres import Postgres
 from trials import asked, tell
 
@@ -26,9 +25,12 @@ SCORE = """CREATE FUNCTION score(cost BIGINT) RETURNS BIGINT LANGUAGE lua AS $$
 """
 SCORED = SCORE + "SELECT buyer, max(score(cost)) AS best FROM t GROUP BY buyer"
 NAMED_WITHIN_SECONDS = 30
+OF_ALL_JOBS = "broker-unavailable", "disk-full", "starved-machine", "no-quorum"
 
 
 class Faults:
+    SCORE_CALL = "score() in line 7"
+
     def named(self, code, *words):
         """The fault has just begun."""
         began = time.monotonic()
@@ -39,8 +41,15 @@ class Faults:
         diagnosis = self.ctl("diagnosis").stdout or texts[0]  # a refused row ends the engine
         self.assertLess(seconds, NAMED_WITHIN_SECONDS, diagnosis)
         self.assertEqual(self.webhook.about(code)[0]["incident"]["causes"][0]["code"], code)
+        if self.JOB and code not in OF_ALL_JOBS:
+            self.assertIn('job "watched": ', self.webhook.about(code)[0]["text"])
         for word in words:
             self.assertIn(word, diagnosis.splitlines()[0])
+
+    @staticmethod
+    def workers_of(machine):
+        return subprocess.check_output(["pgrep", "-f", f"{machine.data} .*--worker"],
+                                       text=True).split()
 
     def begin_with_database(self):
         database = Postgres(type(self))
@@ -51,7 +60,7 @@ class Faults:
     def test_slow_function(self):
         self.begin(SCORED)
         self.change = lambda row: row | {"cost": 3_000_000}
-        self.named("slow-function", "score() in line 7")
+        self.named("slow-function", self.SCORE_CALL)
 
     def test_hot_key(self):
         """Before an aggregate, a function would be spread evenly whatever the keys are."""
@@ -110,8 +119,7 @@ class Faults:
         group = CpuGroup(self, "starved")
         self.begin(SCORED)
         self.change = lambda row: row | {"cost": 100_000}
-        pids = worker_pids(self.machines[1]).values() if self.ON_CLUSTER else [self.engine.pid]
-        for pid in pids:
+        for pid in self.workers_of(self.machines[1]) if self.ON_CLUSTER else [self.engine.pid]:
             (group.path / "cgroup.procs").write_text(str(pid))
         group.limit(0.03)
         self.named("starved-machine")
@@ -135,14 +143,25 @@ class AlertProcess(Faults, AlertingTest):
         self.assertLess(abs(at - now - took), 0.2 * took)
 
 
-class AlertCluster(Faults, AlertingTest):
-    ON_CLUSTER = True
-
+class ClusterFaults(Faults):
     def test_lost_quorum(self):
         self.begin()
         for machine in self.machines[:2]:
             machine.end()
         self.named("no-quorum")
+
+
+class AlertFileJob(ClusterFaults, NamedJobAlerting):
+    pass
+
+
+class AlertPsqlJob(ClusterFaults, NamedJobAlerting):
+    FROM_FILE = False
+    SCORE_CALL = "score() in line"
+
+
+class AlertCluster(ClusterFaults, AlertingTest):
+    ON_CLUSTER = True
 
     def test_a_thawed_follower_reports_no_loss_of_the_quorum(self):
         self.begin()

@@ -4,7 +4,10 @@ import http.server
 import json
 import threading
 import time
+import unittest.mock
 
+import psycopg
+from machines import Machine
 from partitioned import NatsOrders, PartitionedTest
 
 TABLE = """CREATE TABLE t (n BIGINT, buyer BIGINT, cost BIGINT, ts TIMESTAMP,
@@ -42,6 +45,7 @@ class Webhook(http.server.ThreadingHTTPServer):
 
 class AlertingTest(PartitionedTest):
     ON_CLUSTER = False
+    JOB: tuple[str, ...] = ()  # the flags that select the job
 
     def setUp(self):
         super().setUp()
@@ -54,13 +58,16 @@ class AlertingTest(PartitionedTest):
                          "sink": f"jsonl:{self.folder}/out.jsonl", "alert_to": self.webhook.url,
                          "alert_name": "shop"} | settings
         if self.ON_CLUSTER:
-            self.start_cluster(roles=("edge",) * 3, hosts=self.own_hosts, **self.settings)
+            self.start_job()
         else:
             self.start_engine()
         self.sender = threading.Thread(target=self.send, daemon=True)
         self.sender.start()
         self.addCleanup(self.stop_input)
         self.wait_for(lambda: (self.ask("status") or {}).get("records_applied"))
+
+    def start_job(self):
+        self.start_cluster(roles=("edge",) * 3, hosts=self.own_hosts, **self.settings)
 
     def start_engine(self):
         self.engine = self.clients.spawn(
@@ -87,6 +94,8 @@ class AlertingTest(PartitionedTest):
     def ctl(self, *words):
         if not self.ON_CLUSTER:
             return super().ctl(*words)
+        if words[0] == "status":
+            words = (*self.JOB, *words)
         return next(one for one in self.machines if one.runs()).ctl(*words, check=False)
 
     def ask(self, *words):
@@ -95,3 +104,37 @@ class AlertingTest(PartitionedTest):
 
     def notified(self, code, state="firing"):
         return self.wait_for(lambda: self.webhook.about(code, state), 90)[0]
+
+
+class NamedJobAlerting(AlertingTest):
+    """The job has the name `watched`, and runs beside a deployed job without input."""
+    ON_CLUSTER = True
+    FROM_FILE = True
+
+    def start_job(self):
+        operators = self.folder / "operators"
+        operators.touch(0o600)
+        operators.write_text("admin:secret\n")
+        start = Machine.start
+        self.enterContext(unittest.mock.patch.object(Machine, "start", lambda one: start(
+            one, "--pg-listen", one.host.at("pg"), "--pg-operators", operators)))
+        statements = self.statements()
+        self.orders.client.stream("IDLE", "idle.*")
+        idle = self.orders.uri.replace("ORDERS", "IDLE").replace("orders.", "idle.")
+        self.settings |= {"query": TABLE.format(uri=idle) + COUNTS,
+                          "sink": f"jsonl:{self.folder}/idle.jsonl"}
+        super().start_job()
+        with psycopg.connect(host="127.0.0.1", port=self.own_hosts[0].port("pg"), user="admin",
+                             password="secret", autocommit=True) as connection:
+            connection.execute(statements)
+        self.JOB = ("--job", "watched")
+
+    def statements(self):
+        declarations, _, query = self.settings["query"].rpartition(";\n")
+        options, sink = "partitions = 3", f"uri = '{self.settings['sink']}'"
+        if memory := self.settings.get("state_memory"):
+            options += f", state_memory = '{memory}'"
+        if not self.FROM_FILE:
+            return f"{declarations}; CREATE SINK watched WITH ({sink}, {options}) AS {query}"
+        text = f"{declarations};\nCREATE TABLE sunk WITH ({sink}); INSERT INTO sunk {query}"
+        return f"CREATE JOB watched WITH ({options}) AS '" + text.replace("'", "''") + "'"

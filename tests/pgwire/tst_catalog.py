@@ -214,7 +214,9 @@ class Catalog(CatalogTest):
         self.rows("INSERT INTO t VALUES (1)")
         self.assertEqual(self.rows("TABLE sound"), [(1,)])
         self.endpoint = f"ipc://{self.cluster}/m0/ctl.sock"
-        self.wait_for(lambda: "job-down" in self.ctl("--json", "diagnosis").stdout)
+        self.wait_for(lambda: "cannot apply the change" in self.ctl("diagnosis").stdout)
+        self.assertRegex(self.ctl("diagnosis").stdout, '^job "broken": ')
+        self.assertRegex(self.ctl("--job", "sound", "diagnosis").stdout, "^Caught up")
         self.assertRegex(self.ctl("jobs").stdout, r"sound +materialized view +running +m0")
         self.assertEqual([job["name"] for job in self.status()["jobs"]], ["broken", "sound"])
         self.assertIn("there is no job", self.ctl("--job", "t", "status").stderr)

@@ -118,7 +118,9 @@ class ManyJobs(EventsTest):
                   f"url = 'postgres://app@127.0.0.1:{reserve_port()}/shop')")
         self.await_series('foreshard_job_up{name="down"} 0', 'foreshard_job_up{name="early"} 1',
                           'foreshard_job_lag_seconds{name="early"} ',
-                          'foreshard_state{state="running"} 1')
+                          'foreshard_state{state="running"} 1',
+                          'foreshard_partition_up{partition="1",job_name="divided"} 1',
+                          'foreshard_lag_seconds{job_name="early"} ')
 
     def stored_bytes(self):
         return sum(path.stat().st_size for path in

@@ -102,9 +102,43 @@ class OneMachine(NamedJobTest):
                                                       code=None).stdout)
         self.assertIn("a statement defines", self.deploy("spent", LARGEST, code=2).stderr)
 
+    def test_both_kinds_of_job_have_the_same_diagnosis_and_their_own_incidents(self):
+        def codes(job):
+            diagnosis = json.loads(self.operate("--job", job, "--json", "diagnosis"))["diagnosis"]
+            return [one["code"] for one in diagnosis["findings"] if one["severity"] == "error"]
+
+        self.deploy("shop", SPENT.format(0))
+        self.rows(ORDERS.format(self.folder / "orders.csv") + SPENT.format(0))
+        self.await_rows("TABLE spent ORDER BY 1", [("ann", 25), ("bob", 35)])
+        self.wait_for(lambda: self.call("status").stdout.startswith("Caught up"))
+
+        self.append("orders.csv", "eve,many")
+
+        self.wait_for(lambda: codes("shop") == codes("spent") == ["output-in-error"])
+        self.assertRegex(self.call("status").stdout, '^job "(shop|spent)": Needs attention')
+        for job, other in ("shop", "spent"), ("spent", "shop"):
+            incidents = self.operate("--job", job, "incidents")
+            self.assertEqual(incidents.count(f'output-in-error: job "{job}": '), 1)
+            self.assertNotIn(f'job "{other}"', incidents)
+        self.await_rows("SELECT count(*) FROM foreshard.incidents WHERE code = 'output-in-error'",
+                        [(2,)])
+
 
 class ThreeMachines(NamedJobTest):
     MACHINES = 3
+
+    def test_a_manual_placement_survives_a_change(self):
+        def machines():
+            status = json.loads(self.operate("--job", "v", "--json", "status"))
+            return [one["machine"] for one in status["partitions"] if one["state"] == "running"]
+
+        self.rows("CREATE TABLE t (k int); CREATE MATERIALIZED VIEW v AS SELECT count(*) FROM t")
+        chosen = "m1" if self.wait_for(machines) == ["m2"] else "m2"
+        self.operate("--job", "v", "move-partition", 0, chosen)
+        self.wait_for(lambda: machines() == [chosen])
+        self.job("v", "repartition", 2)
+        self.wait_for(lambda: len(machines()) == 2)
+        self.assertEqual(machines()[0], chosen)
 
     def test_a_view_is_repartitioned_and_paused_with_its_state(self):
         self.rows("CREATE TABLE t (k int, n int);"

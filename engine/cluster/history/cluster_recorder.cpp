@@ -24,12 +24,6 @@ BytesView blobIn(const ReplicatedLog& log, const char* key)
     return found == log.state().blobs.end() ? BytesView() : BytesView(found->second);
 }
 
-template <class Book>
-Book storedBook(const ReplicatedLog& log)
-{
-    return decodeHistoryValue<Book>(blobIn(log, Book::kKey)).value_or(Book{});
-}
-
 MilestoneTracker::Election electionOf(const CoordinatorPort& port)
 {
     const WallMillis now = port.env.strand.wallNow();
@@ -40,8 +34,12 @@ MilestoneTracker::Election electionOf(const CoordinatorPort& port)
 
 class ClusterRecorder final : public CoordinatorService {
 public:
-    ClusterRecorder(HistoryOutlet outlet, CoordinatorPort port)
-        : outlet_(std::move(outlet)), port_(std::move(port)), feeds_(port_.view.partitions().size())
+    ClusterRecorder(HistoryOutlet outlet, std::shared_ptr<RecorderBooks> books,
+                    CoordinatorPort port)
+        : outlet_(std::move(outlet)),
+          books_(std::move(books)),
+          port_(std::move(port)),
+          feeds_(port_.view.partitions().size())
     {
         for (const char* key : {kJobSavepointKey, kStoppedJobKey})
             savepoints_[key] = blobIn(port_.log, key);
@@ -50,7 +48,7 @@ public:
     void tick() override
     {
         const CoordinatorView& view = port_.view;
-        for (const Say& event : tracker_.observe(port_.keeper.roster(), port_.env.strand.wallNow()))
+        for (const Say& event : tracker_.observe(port_.job(), port_.env.strand.wallNow()))
             port_.note(event);
         observeSavepoints();
         store(tracker_.book(), storedMilestones_);
@@ -81,14 +79,25 @@ private:
         std::vector<ShardSnapshot> shards;
     };
 
+    template <class Book>
+    Book storedBook() const
+    {
+        const BytesView stored =
+            books_ ? BytesView((*books_)[Book::kKey]) : blobIn(port_.log, Book::kKey);
+        return decodeHistoryValue<Book>(stored).value_or(Book{});
+    }
+
     // False: there is nothing to write.
     template <class Book>
     bool store(const Book& book, Book& stored)
     {
         if (book == stored) return false;
         stored = book;
+        Bytes bytes = encodeHistoryValue(book);
         // A failure of the log also fails the coordinator's own entries, and is reported there.
-        if (Bytes bytes = encodeHistoryValue(book); bytes.size() <= BlobWritten::kValueBytesMax)
+        if (books_)
+            (*books_)[Book::kKey] = std::move(bytes);
+        else if (bytes.size() <= BlobWritten::kValueBytesMax)
             port_.log.propose(BlobWritten{Book::kKey, std::move(bytes)}, 0, [](const auto&) {});
         return true;
     }
@@ -161,11 +170,12 @@ private:
     }
 
     HistoryOutlet outlet_;
+    std::shared_ptr<RecorderBooks> books_;  // null: they are in the control log
     CoordinatorPort port_;
     std::vector<Feed> feeds_;  // by partition
-    MilestoneBook storedMilestones_ = storedBook<MilestoneBook>(port_.log);
+    MilestoneBook storedMilestones_ = storedBook<MilestoneBook>();
     MilestoneTracker tracker_{port_.view, storedMilestones_, electionOf(port_)};
-    CounterBook storedCounters_ = storedBook<CounterBook>(port_.log);
+    CounterBook storedCounters_ = storedBook<CounterBook>();
     CounterBook counters_ = storedCounters_;
     std::map<std::string, Bytes> savepoints_;  // the blobs, as last seen
     std::deque<RecoverySnapshot> recoveries_;
@@ -182,7 +192,14 @@ private:
 std::unique_ptr<CoordinatorService> makeClusterRecorder(HistoryOutlet outlet,
                                                         const CoordinatorPort& port)
 {
-    return std::make_unique<ClusterRecorder>(std::move(outlet), port);
+    return std::make_unique<ClusterRecorder>(std::move(outlet), nullptr, port);
+}
+
+std::unique_ptr<CoordinatorService> makeJobRecorder(const std::shared_ptr<RecorderBooks>& books,
+                                                    const CoordinatorPort& port)
+{
+    FS_CHECK(books != nullptr);
+    return std::make_unique<ClusterRecorder>(HistoryOutlet{}, books, port);
 }
 
 }  // namespace foreshard

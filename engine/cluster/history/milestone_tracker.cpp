@@ -184,7 +184,7 @@ void MilestoneTracker::observePartition(const PartitionAssignment& row, bool exp
         const WallMillis beganMs = nowMs_ - (silence > 3s ? silence / 1ms : 0);
         add({MilestoneKind::kWorkerFailure, beganMs, nowMs_, 0, row.owner, {id}, {}, cause});
     }
-    if (row.target.empty()) return;
+    if (row.target.empty() || row.owner.empty()) return;
     const auto open = std::ranges::find_if(all, [&row](const Milestone& one) {
         return one.endedMs == 0 && one.kind == MilestoneKind::kPartitionMove
                && one.machine == row.owner;

@@ -181,10 +181,10 @@ public:
             std::optional<ClusterSnapshot> known;
             if (job != set_.jobs_.end() && job->second->coordinator() != nullptr)
                 known = job->second->coordinator()->snapshot();
-            ClusterSnapshot& status = known ? all.emplace_back(*std::move(known)) : all.emplace_back();
+            ClusterSnapshot& status =
+                known ? all.emplace_back(*std::move(known)) : all.emplace_back();
             status.wallMs = port_.env.strand.wallNow();
             status.jobName = entry.name;
-            status.catalog = {entry};
         }
         isSampling_ = false;
         return all;

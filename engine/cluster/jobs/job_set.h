@@ -42,8 +42,8 @@ public:
     bool leads() const { return leader_ != nullptr; }
     // `diagnose` is given a job's name, and completes the status that clients receive.
     void showDiagnoses(std::function<Diagnosis(const std::string&)> diagnose);
-    // One for each job, if this machine leads. Its catalog has only the job's own entry, and that
-    // is all that is known of a job whose coordinator has no status yet.
+    // One for each job, if this machine leads. They lack the catalog and the diagnosis, and have
+    // only a name and a time while the job's coordinator has no status.
     std::vector<ClusterSnapshot> statuses();
 
 private:

@@ -22,7 +22,12 @@ bool concernsAllJobs(const std::string& code)
 }
 
 // Of jobs without alerts or lag, the greatest gives the verdict.
-enum class JobStanding : std::uint8_t { kAbsent, kFinished, kCaughtUp, kInterrupted };
+enum class JobStanding : std::uint8_t {
+    kAbsent,
+    kFinished,
+    kCaughtUp,
+    kInterrupted
+};
 
 JobStanding standingOf(const ClusterSnapshot& status, const Diagnosis& diagnosis)
 {
@@ -89,7 +94,8 @@ ClusterDiagnosis::Outcome ClusterDiagnosis::observe(std::span<const ClusterSnaps
         job.missingRows = core.newlyMissingRows();
         ranked.emplace_back(&status, &job.diagnosis);
     }
-    std::erase_if(cores_, [&outcome](const auto& one) { return !outcome.jobs.contains(one.first); });
+    std::erase_if(cores_,
+                  [&outcome](const auto& one) { return !outcome.jobs.contains(one.first); });
     std::ranges::stable_sort(ranked, std::greater(),
                              [](const auto& one) { return urgencyOfJob(*one.first, *one.second); });
 

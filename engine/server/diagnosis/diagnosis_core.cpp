@@ -32,7 +32,10 @@ std::string lagPhrase(const ClusterSnapshot& status, const FlowTrend& trend,
 std::string idleReason(const ClusterSnapshot& status)
 {
     if (status.state == EngineState::kFailed) return "Failed";
-    if (status.job.phase == JobPhase::kNoJob) return "No job yet";
+    if (status.job.phase == JobPhase::kNoJob)
+        return std::ranges::any_of(status.catalog, &CatalogEntry::hasJob)
+                   ? "Runs the jobs of its catalog"
+                   : "No job yet";
     if (status.state == EngineState::kDone) return status.source.end ? "Finished" : "Stopped";
     if (isBeingChanged(status)) return "Being changed";
     if (status.job.phase == JobPhase::kStopped) return "Paused";

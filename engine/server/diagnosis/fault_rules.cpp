@@ -154,19 +154,14 @@ void addMachineFaults(const ClusterSnapshot& status, Symptoms& all)
         }
 }
 
-// The last resort, for a job that has no status or whose problem no other rule explains.
-void addUnexplainedStop(const ClusterSnapshot& status, Symptoms& all)
+// The other rules need the status of the job's coordinator, which has a partition at least.
+void addMissingStatus(const ClusterSnapshot& status, Symptoms& all)
 {
-    const auto job = std::ranges::find(status.catalog, status.jobName, &CatalogEntry::name);
-    const auto isError = [](const Symptom& one) { return one.finding.severity == kError; };
-    if (job == status.catalog.end() || (job->runs() && job->problem.empty())
-        || status.job.phase == JobPhase::kStopped || std::ranges::any_of(all, isError))
-        return;
-    all.push_back({{.code = finding::kJobDown,
-                    .severity = kError,
-                    .text = job->problem.empty() ? "the job is " + job->state : shown(job->problem),
-                    .advice = "run `foreshard ctl" + jobFlagOf(status) + " events`"},
-                   kRestartLastsMs});
+    if (status.jobName.empty() || !status.partitions.empty()) return;
+    all.push_back({{finding::kJobDown, kError, "the leader cannot start the job",
+                    "read its log with `foreshard ctl logs`"},
+                   kRestartLastsMs,
+                   true});
 }
 
 void addOutputsInError(const ClusterSnapshot& status, Symptoms& all)
@@ -367,7 +362,7 @@ Symptoms faultsOf(const ClusterSnapshot& status)
     addOutputsInError(status, all);
     addMachineFaults(status, all);
     if (status.job.phase != JobPhase::kNoJob) addStoppedShards(status, all);
-    addUnexplainedStop(status, all);
+    addMissingStatus(status, all);
     return all;
 }
 

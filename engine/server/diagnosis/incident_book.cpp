@@ -144,8 +144,8 @@ void IncidentBook::trim()
                              [](const Incident& one) { return std::pair(one.beganMs, one.id); });
     while (incidents_.size() > kIncidentsKept) {
         const auto over = std::ranges::find_if(incidents_, &Incident::isOver);
-        const bool isOld = over != incidents_.end()
-                           && incidents_.back().seenMs - over->seenMs > kRecentIncidentMs;
+        const bool isOld =
+            over != incidents_.end() && incidents_.back().seenMs - over->seenMs > kRecentIncidentMs;
         if (!isOld && incidents_.size() <= kIncidentsMax) return;
         incidents_.erase(over == incidents_.end() ? incidents_.begin() : over);
     }

@@ -88,6 +88,9 @@ std::vector<MakeCoordinatorService> HostedJobs::servicesOf(const CatalogObject& 
         [](const CoordinatorPort& port) { return std::make_unique<GenerationCoordinator>(port); });
     const JobVersion first = object.versions.empty() ? JobVersion{1} : object.versions.back();
     services.emplace_back(std::bind_front(makeCatalogJobManager, first));
+    std::shared_ptr<RecorderBooks>& books = books_[object.job.id];
+    if (!books) books = std::make_shared<RecorderBooks>();
+    services.emplace_back(std::bind_front(makeJobRecorder, books));
     return services;
 }
 
@@ -162,6 +165,9 @@ void HostedJobs::takeCatalog(SharedJobCatalog catalog)
 void HostedJobs::tick()
 {
     env_.strand.postAfter(kReconcileJobsEvery, [this] { tick(); });
+    std::erase_if(books_, [this](const auto& one) {
+        return !set_.leads() || current_->ownerOfJob(one.first) == nullptr;
+    });
     if (!current_ || !set_.leads()) return deletions_.clear();
     std::map<std::pair<std::uint64_t, std::uint64_t>, Instant> next;
     const Instant now = env_.strand.now();

@@ -2,6 +2,7 @@
 // HostedJobs runs the jobs of the catalog on one machine. Each job has a folder, worker processes
 // and repairs of its own, so that one starts, fails or stops while the others keep running. Call it
 // on the machine's strand. Lives as long as the process.
+#include "engine/cluster/history/cluster_recorder.h"
 #include "engine/cluster/jobs/job_set.h"
 #include "engine/server/catalog/cluster_catalog.h"
 #include "engine/server/deploy/task_runner.h"
@@ -76,6 +77,7 @@ private:
     std::map<std::uint64_t, std::unique_ptr<Job>> jobs_;  // by id
     // When to delete each of JobCatalog::dropped, by its stream and id.
     std::map<std::pair<std::uint64_t, std::uint64_t>, Instant> deletions_;
+    std::map<std::uint64_t, std::shared_ptr<RecorderBooks>> books_;  // by id, while it leads
     bool isStopping_ = false;
     JobSet set_;
     catalog::ClusterCatalog catalog_;

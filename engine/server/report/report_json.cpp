@@ -443,9 +443,12 @@ std::string statusText(const ClusterSnapshot& s)
 
 std::string overviewText(ClusterSnapshot s)
 {
-    if (s.job.phase == JobPhase::kNoJob && s.diagnosis.survivor.empty())
-        return summaryLine(s) + (catalogSummary(s).empty() ? "\n" : "\n\n" + catalogJobLines(s))
-               + '\n' + machinesTable(s);
+    if (s.job.phase == JobPhase::kNoJob && s.diagnosis.survivor.empty()) {
+        if (catalogSummary(s).empty()) return summaryLine(s) + "\n\n" + machinesTable(s);
+        const std::string verdict =
+            s.diagnosis.isKnown() ? diagnosisLines(s).substr(1) + "\n\n" : "";
+        return verdict + summaryLine(s) + "\n\n" + catalogJobLines(s) + '\n' + machinesTable(s);
+    }
     if (!s.diagnosis.isKnown()) return statusText(s);
     const std::string diagnosis = diagnosisText(s);
     s.diagnosis = {};

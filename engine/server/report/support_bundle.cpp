@@ -1,5 +1,6 @@
 #include "engine/server/report/support_bundle.h"
 
+#include "engine/common/model/status/job_findings.h"
 #include "engine/server/report/report_json.h"
 
 #include <algorithm>
@@ -38,8 +39,8 @@ bool endsScheme(std::string_view text, std::size_t at)
 // and what failed can have a quoted value or an address.
 std::string withoutValues(std::string_view message, int clauses)
 {
-    std::string kept;
-    for (std::size_t at = 0; at < message.size(); ++at) {
+    std::string kept = withJobName(jobNamedIn(message), {});
+    for (std::size_t at = kept.size(); at < message.size(); ++at) {
         const std::string_view rest = message.substr(at);
         if (rest.starts_with(": ") && --clauses == 0) return kept + ": " + kOmitted;
         if (isOpeningQuote(message, at) || rest.starts_with("://") || endsScheme(message, at))

@@ -1,7 +1,8 @@
 // The rules of the diagnosis, incidents, the support bundle and the verdict on stopping a machine.
 #include "engine/common/model/status/finding_codes.h"
+#include "engine/common/model/status/job_findings.h"
 #include "engine/common/model/stop_preparation.h"
-#include "engine/server/diagnosis/diagnosis_core.h"
+#include "engine/server/diagnosis/cluster_diagnosis.h"
 #include "engine/server/diagnosis/incident_book.h"
 #include "engine/server/report/support_bundle.h"
 
@@ -61,6 +62,29 @@ ClusterSnapshot threeControlMachines()
     return status;
 }
 
+// The job without a name comes first.
+std::vector<ClusterSnapshot> healthyJobs(const std::vector<std::string>& names)
+{
+    std::vector<ClusterSnapshot> all(names.size() + 1, threeControlMachines());
+    for (std::size_t i = 0; i < names.size(); ++i)
+        all[i + 1].jobName = names[i];
+    for (ClusterSnapshot& status : all)
+        status.partitions = {{.state = PartitionState::kRunning}};
+    return all;
+}
+
+ClusterDiagnosis::Outcome outcomeOf(std::vector<ClusterSnapshot> statuses)
+{
+    ClusterDiagnosis diagnosis;
+    ClusterDiagnosis::Outcome outcome;
+    for (int second = 0; second < 20; ++second) {
+        for (ClusterSnapshot& status : statuses)
+            status.wallMs += 1000;
+        outcome = diagnosis.observe(statuses, {});
+    }
+    return outcome;
+}
+
 }  // namespace
 
 class DiagnosisTest final : public QObject {
@@ -105,6 +129,71 @@ private Q_SLOTS:
         QVERIFY(adviceFor(2, 1).contains("`foreshard ctl job repartition 2`"));
         QVERIFY(!adviceFor(1, 1).contains("repartition"));
         QVERIFY(!adviceFor(2, 2).contains("repartition"));
+        status.jobName = "shop";
+        QVERIFY(adviceFor(2, 1).contains("`foreshard ctl --job shop job repartition 2`"));
+        status.jobName = "ann's";
+        QVERIFY(adviceFor(2, 1).contains("--job 'ann'\\''s' job"));
+    }
+
+    void verdictOfACluster_isThatOfItsWorstJob()
+    {
+        std::vector<ClusterSnapshot> jobs = healthyJobs({"a", "b"});
+        const auto verdict = [&jobs] { return outcomeOf(jobs).cluster.summary; };
+        QCOMPARE(verdict(), "Caught up");
+        jobs[0].job.phase = JobPhase::kNoJob;
+        QCOMPARE(verdict(), "Caught up");
+        jobs[1].flow.lagMs = 4000;
+        QCOMPARE(verdict(), "job \"a\": 4 s behind");
+        jobs[2].flow.lagMs = 5000;
+        QCOMPARE(verdict(), "job \"b\": 5 s behind");
+        jobs[1].sink.problem = "it refuses";
+        QCOMPARE(verdict(), "job \"a\": 4 s behind: it refuses");
+        QCOMPARE(outcomeOf(jobs).jobs.at("a").diagnosis.summary, "4 s behind: it refuses");
+    }
+
+    void faultOfAMachine_isFoundOnceForAllJobs()
+    {
+        std::vector<ClusterSnapshot> jobs = healthyJobs({"a", "b"});
+        for (ClusterSnapshot& status : jobs)
+            status.machines[2].lastHeardMs = 60'000;
+        const ClusterDiagnosis::Outcome outcome = outcomeOf(jobs);
+        QCOMPARE(outcome.cluster.findings.size(), 1U);
+        QCOMPARE(outcome.cluster.summary, "Caught up, but machine m2 is unreachable");
+        QCOMPARE(outcome.jobs.at("b").diagnosis.summary, outcome.cluster.summary);
+    }
+
+    void failureOfANamedJob_doesNotFailTheQueriesOfOthers()
+    {
+        std::vector<ClusterSnapshot> jobs = healthyJobs({"a", "b"});
+        jobs[1].partitions[0].state = PartitionState::kFailing;
+        jobs[2].partitions.clear();
+        const ClusterDiagnosis::Outcome outcome = outcomeOf(jobs);
+        const std::vector<Finding>& findings = outcome.cluster.findings;
+        QCOMPARE(findings.size(), 2U);
+        QCOMPARE(findings[0].code, finding::kPartitionDown);
+        QCOMPARE(findings[1].code, finding::kJobDown);
+        QVERIFY(!findings[0].isFailure);
+        QVERIFY(outcome.jobs.at("a").diagnosis.findings.at(0).isFailure);
+    }
+
+    void manyFailingJobs_haveOneIncidentEach()
+    {
+        std::vector<Finding> findings;
+        for (int job = 0; job < 100; ++job)
+            findings.push_back({finding::kSinkRefusing, EventSeverity::kError,
+                                withJobName(std::to_string(job), "it refuses")});
+        IncidentBook book;
+        WallMillis now = kDiagnosedFromMs;
+        observeFor(book, now, 5, findings);
+        observeFor(book, now, 20, {});
+        QCOMPARE(book.incidents().size(), 100U);
+        const std::vector<Incident> own = incidentsOfJob("7", book.incidents());
+        QCOMPARE(own.size(), 1U);
+        QCOMPARE(own[0].revision, 2U);
+        now += 3'600'000;
+        observeFor(book, now, 1, {{.code = finding::kMachineUnreachable}});
+        QCOMPARE(book.incidents().size(), IncidentBook::kIncidentsKept);
+        QCOMPARE(incidentsOfJob("7", book.incidents()).size(), 1U);
     }
 
     void rejectedRows_withoutAKnownCause_endTheirSentence()

@@ -1,6 +1,7 @@
 #include "ui/bridge/health/diagnosis_texts.h"
 
 #include "engine/common/model/status/finding_codes.h"
+#include "engine/common/model/status/job_findings.h"
 #include "engine/common/model/status/time_shares.h"
 #include "ui/theme/coded_texts.h"
 #include "ui/theme/formatting.h"
@@ -47,7 +48,9 @@ QString capitalised(const QString& text) { return text.left(1).toUpper() + text.
 const Finding* findingWith(const ClusterSnapshot& snapshot, std::string_view code)
 {
     const std::vector<Finding>& all = snapshot.diagnosis.findings;
-    const auto found = std::ranges::find(all, code, &Finding::code);
+    const auto found = std::ranges::find_if(all, [code](const Finding& one) {
+        return one.code == code && jobNamedIn(one.text).empty();
+    });
     return found == all.end() ? nullptr : &*found;
 }
 
@@ -56,6 +59,7 @@ Remedy remedyOf(const Finding& finding)
     using namespace finding;
     const auto is = [&finding](auto... codes) { return ((finding.code == codes) || ...); };
     const auto page = [](const char* name) { return Target{.page = QString::fromLatin1(name)}; };
+    if (!jobNamedIn(finding.text).empty()) return {QObject::tr("Show the jobs"), page("jobs")};
     if (is(kHotKey) && finding.shard != kNoShard)
         return {QObject::tr("Show the shard"),
                 {.shard = finding.shard, .page = QStringLiteral("board")}};
@@ -85,7 +89,7 @@ std::vector<HealthPart> alertPartsOf(const ClusterSnapshot& snapshot)
                  one.severity == EventSeverity::kError ? HealthTone::kFailed : HealthTone::kHigh,
              .wrong = true,
              .target = remedyOf(one).target,
-             .id = plainText(one.code + ' ' + one.machine),
+             .id = plainText(one.code + ' ' + one.machine + jobNamedIn(one.text)),
              .why = capitalised(engineText(one.advice)),
              .sinceMs = one.sinceMs});
     }

@@ -54,7 +54,10 @@ Result<PartitionTable> storedTable(const ControlOptions& options, const Roster& 
     FS_TRY(PartitionTable table, storedPartitionTable(options.member->state()));
     if (table.rows.empty()) table.balance = options.balance;
     if (std::exchange(table.generation, roster.generation) != roster.generation) {
-        table.rows.clear();
+        // A manual placement remains as the target of a partition without an owner.
+        for (PartitionAssignment& row : table.rows)
+            row = {.target = row.isPinned ? destinationOf(row) : std::string(),
+                   .isPinned = row.isPinned};
         table.filled.clear();
         table.logEnds.clear();
     }
