@@ -2,13 +2,15 @@
 import contextlib
 import http.server
 import json
+import os
+import subprocess
 import threading
 import time
 import unittest.mock
 
-import psycopg
 from machines import Machine
 from partitioned import NatsOrders, PartitionedTest
+from postgres import BIN
 
 TABLE = """CREATE TABLE t (n BIGINT, buyer BIGINT, cost BIGINT, ts TIMESTAMP,
     WATERMARK FOR ts AS ts - INTERVAL '1' SECOND) WITH (uri = '{uri}', idle = '1h');
@@ -124,9 +126,9 @@ class NamedJobAlerting(AlertingTest):
         self.settings |= {"query": TABLE.format(uri=idle) + COUNTS,
                           "sink": f"jsonl:{self.folder}/idle.jsonl"}
         super().start_job()
-        with psycopg.connect(host="127.0.0.1", port=self.own_hosts[0].port("pg"), user="admin",
-                             password="secret", autocommit=True) as connection:
-            connection.execute(statements)
+        address = f"host=127.0.0.1 port={self.own_hosts[0].port('pg')} user=admin"
+        subprocess.run([f"{BIN}/psql", "-Xq", address, "-c", statements], check=True,
+                       env=os.environ | {"PGPASSWORD": "secret"})
         self.JOB = ("--job", "watched")
 
     def statements(self):
