@@ -148,11 +148,11 @@ std::string DiagnosisCore::summaryOf(const ClusterSnapshot& status,
         return entry.second.symptom.blocks && entry.second.lastMs == status.wallMs;
     });
     if (lead.empty() && isBlocked) lead = "Stalled";
-    if (diagnosis.findings.empty()) return lead.empty() ? "Caught up" : lead;
+    if (diagnosis.findings.empty()) return lead.empty() ? kCaughtUpSummary : lead;
     const Finding& first = diagnosis.findings.front();
     if (lead.empty() && first.code == finding::kWatermarkHeld) lead = "Results wait";
     if (lead.empty() && first.code == finding::kOutputInError) lead = "Needs attention";
-    return (lead.empty() ? "Caught up, but " : lead + ": ") + first.text;
+    return (lead.empty() ? kCaughtUpSummary + std::string(", but ") : lead + ": ") + first.text;
 }
 
 std::uint64_t DiagnosisCore::newlyMissingRows() const

@@ -154,24 +154,14 @@ void addMachineFaults(const ClusterSnapshot& status, Symptoms& all)
         }
 }
 
-void addStoppedJobs(const ClusterSnapshot& status, Symptoms& all)
+// The other rules need the status of the job's coordinator, which has a partition at least.
+void addMissingStatus(const ClusterSnapshot& status, Symptoms& all)
 {
-    const auto isDown = [](const CatalogEntry& one) {
-        // A change reports the problems of its own job.
-        return one.hasJob() && one.kind != "reprocessing" && (!one.runs() || !one.problem.empty());
-    };
-    const auto first = std::ranges::find_if(status.catalog, isDown);
-    if (first == status.catalog.end()) return;
-    const std::ptrdiff_t others = std::ranges::count_if(status.catalog, isDown) - 1;
-    all.push_back(
-        {{.code = finding::kJobDown,
-          .severity = kError,
-          .text = first->kind + ' ' + shown(first->name)
-                  + (others > 0 ? " and " + std::to_string(others) + " more jobs" : "") + ": "
-                  + (first->problem.empty() ? first->state : shown(first->problem)),
-          .advice = "list the jobs with `ctl jobs`, and use `ctl --job NAME events`"},
-         kRestartLastsMs,
-         false});
+    if (status.jobName.empty() || !status.partitions.empty()) return;
+    all.push_back({{finding::kJobDown, kError, "the leader cannot start the job",
+                    "read its log with `foreshard ctl logs`"},
+                   kRestartLastsMs,
+                   true});
 }
 
 void addOutputsInError(const ClusterSnapshot& status, Symptoms& all)
@@ -248,7 +238,8 @@ void addLosses(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& 
     };
     if (recent(&Counts::lost) > 0)
         all.push_back({{finding::kInputLost, kError, "input was deleted before it was read",
-                        "run `foreshard rejects --reason lost-input`, and raise the retention"}});
+                        "run `foreshard rejects" + jobFlagOf(status)
+                            + " --reason lost-input`, and raise the retention"}});
     const double rejected = recent(&Counts::rejected);
     const double input = recent(&Counts::read) + rejected;
     const std::string& last = status.source.lastReject;  // empty after a worker's restart
@@ -256,7 +247,8 @@ void addLosses(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& 
         all.push_back({{finding::kRowsRejected, kWarning,
                         spokenPercent(rejected / input) + " of the new rows are rejected"
                             + (last.empty() ? "" : ": " + shown(last)),
-                        "run `foreshard rejects`, and correct the producer or the table"}});
+                        "run `foreshard rejects" + jobFlagOf(status)
+                            + "`, and correct the producer or the table"}});
     if (const double late = recent(&Counts::late); late > std::max(1.0, kLossShareMax * input))
         all.push_back({{finding::kRowsLate, kWarning,
                         wholeNumber(late) + " rows were dropped as late in the last seconds",
@@ -265,7 +257,7 @@ void addLosses(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& 
     if (recent(&Counts::deadLetters) > 0)
         all.push_back({{finding::kDeadLetters, kWarning,
                         "the operator fails on some records, which are skipped",
-                        "run `foreshard deadletter`"}});
+                        "run `foreshard deadletter" + jobFlagOf(status) + '`'}});
 }
 
 void addValueErrors(const ClusterSnapshot& status, const FlowTrend& trend, Symptoms& all)
@@ -370,7 +362,7 @@ Symptoms faultsOf(const ClusterSnapshot& status)
     addOutputsInError(status, all);
     addMachineFaults(status, all);
     if (status.job.phase != JobPhase::kNoJob) addStoppedShards(status, all);
-    addStoppedJobs(status, all);
+    addMissingStatus(status, all);
     return all;
 }
 
