@@ -8,14 +8,13 @@ import datetime
 import json
 import math
 import signal
-import subprocess
 import sys
 import threading
 import time
 import zlib
 
 from partitioned import NatsOrders, PartitionedTest
-from program import PROGRAM, rows_of
+from program import rows_of
 
 KEYS = 20011
 RECORD = '{"key":"%05d","value":%d}\n'
@@ -60,18 +59,15 @@ class Replay(PartitionedTest):
     def start_job(self):
         options = self.options
         settings = dict(
-            key="key", value="value", shards=options.shards // max(options.partitions, 1),
+            key="key", value="value", shards=options.shards // options.partitions,
             operator=f"work?mode=wait&scale={options.cost / 1000 / RECORD_SECONDS:.2f}",
             predictor=None if self.forecast else "off", autoscale=f"1..{options.max_nodes}",
             max_wait=options.max_wait, late_share=options.late_share, policy="fixed:5000",
             provision_delay=f"{options.lead * 60000 // options.speed}ms",
             capacity_clock=f"{options.speed}x@{text_of(self.begin)}")
-        if options.partitions:
-            self.input = NatsOrders(self, inputs=options.partitions)
-            self.start_cluster(roles=["edge,node"], partitions=options.partitions, **settings,
-                               source=self.input.uri + "&partitioned-by=key&partitioner=crc32")
-        else:
-            self.found(self.hosts(1), ["edge,node"], **settings)
+        self.input = NatsOrders(self, inputs=options.partitions)
+        self.start_cluster(roles=["edge,node"], partitions=options.partitions, **settings,
+                           source=self.input.uri + "&partitioned-by=key&partitioner=crc32")
         first = max(math.ceil(self.trace.minutes[0]), self.begin - 1440 * options.history)
         self.append("seed.csv", "timestamp,load", *(
             f"{text_of(minute)},{self.trace.at(minute + 0.5):.4f}"
@@ -105,19 +101,6 @@ class Replay(PartitionedTest):
         for place, lines in by_input.items():
             self.input.write(place, lines)
 
-    def produce(self):
-        """Plays the trace through `foreshard produce`."""
-        edge = self.machines[0]
-        producer = self.clients.spawn(
-            PROGRAM, "produce", "--to", f"zmq:tcp://{edge.name}@{edge.host.at('producers')}",
-            "--keys", self.keys_for("producer"), "--patience", "0", "-", stdin=subprocess.PIPE,
-            stdout=subprocess.DEVNULL, bufsize=0)
-        with producer.stdin as pipe:
-            samples = self.play(
-                lambda records: pipe.write("".join(RECORD % one for one in records).encode()))
-        self.assertEqual(producer.wait(120), 0)
-        return samples
-
     def play(self, send):
         """Returns the status samples of the scored period."""
         clock = self.synchronize()
@@ -140,7 +123,7 @@ class Replay(PartitionedTest):
 
     def measure(self):
         self.start_job()
-        samples = self.play(self.publish) if self.options.partitions else self.produce()
+        samples = self.play(self.publish)
         total = sum(count for count, _ in self.sent.values())
         status = self.until(lambda status: status["records_applied"] >= total)
         self.assertEqual(self.machines[0].end(signal.SIGTERM), 0)
@@ -180,7 +163,7 @@ def parse_options():
             ("--lead", 30, "start-up delay of a node, in minutes of the trace"),
             ("--mean-nodes", 6.0, "mean load of the trace, in nodes"),
             ("--max-nodes", 16, "upper limit of autoscaling"),
-            ("--partitions", 0, "partitions, which read from JetStream; 0: a single reader"),
+            ("--partitions", 4, "partitions, which read from JetStream"),
             ("--shards", 64, "number of shards, over all partitions"),
             ("--cost", 12.0, "milliseconds that a node sleeps for each record"),
             ("--max-wait", "2m", "wait after which a record is late, on the trace's clock"),

@@ -1,20 +1,26 @@
 """Helpers for clusters whose nodes come and go."""
 import re
 
-from machines import ClusterTest, Service, is_live
+from machines import Service, is_live, owners
+from moving import MovingTest
 from program import PROGRAM
 
 
-class ElasticTest(ClusterTest):
+class ElasticTest(MovingTest):
+    def start_alone(self, host, **settings):
+        """One machine, with a partition for each of the two that will join."""
+        self.start_job(["edge,node"], partitions=3, hosts=[host], **settings)
+        return self.machines[0]
+
     def scale(self, count):
         self.until(is_live)
         self.leader().ctl("autoscale", "auto", "--nodes", f"{count}..{count}")
 
     def settled(self, nodes, machines=None):
-        """Waits for so many nodes, all of them up and with live shards."""
+        """Waits for so many nodes that are up and run a partition."""
         return self.until(lambda status: (
-            is_live(status) and len(status["nodes"]) == nodes
-            and len({shard["node"] for shard in status["shards"]}) == nodes
+            is_live(status) and len(owners(status)) == nodes
+            and sum(node["state"] == "up" for node in status["nodes"]) == nodes
             and len(status["machines"]) == (machines or nodes)))
 
     def problem(self, text):
@@ -30,11 +36,11 @@ class ElasticTest(ClusterTest):
                                     "--join", token, "--name", name]).start()
 
     def assert_undisturbed(self):
-        """The engine has not restarted, and no shard was restored."""
+        """No worker has failed, and no shard was restored."""
         log = self.machines[0].said()
         self.assertEqual(log.count("leader in term"), 1, log)
-        self.assertNotIn("has exited", log)
+        self.assertNotIn(" failed on ", log)
         # An overloaded test host can stall a node beyond the failure timeout.
         if not re.search(r"node \d+ is not responding", log):
             status = self.until(is_live)
-            self.assertEqual((status["recoveries"], status["restore_count"]), ([], 0), log)
+            self.assertEqual((status["recovery_count"], status["restore_count"]), (0, 0), log)

@@ -6,14 +6,13 @@ import itertools
 import json
 import os
 import pathlib
-import re
 import signal
 import subprocess
 import sys
 import threading
 import time
 
-from brokers import NATS_SERVER
+from brokers import NATS_SERVER, wait_for_private_broker
 from hosts import Loopback, Namespace
 from program import PROGRAM, ROOT, SLOWDOWN, ProgramTest, polling_pauses, rows_of
 
@@ -69,6 +68,7 @@ class Machine(Service):
     def __init__(self, host, name, roles, program=PROGRAM):
         self.data, self.roles = host.folder / name, roles
         self.control = "edge" in roles or "control" in roles
+        self.is_node = "edge" in roles or "node" in roles
         command = [program, "serve", "--data", self.data, "--verbose"]
         if self.control:
             command += ["--listen", f"tcp://{host.at('clients')}"]
@@ -104,12 +104,11 @@ class Feed(threading.Thread):
         self.every = every
         edges = [one for one in test.machines if "edge" in one.roles]
         to = ",".join(f"tcp://{one.name}@{one.host.at('producers')}" for one in edges)
-        self.log, self.chunks = test.folder / "produce.log", test.folder / "chunks.txt"
+        self.log = test.folder / "produce.log"
         with open(self.log, "a") as log:
             self.process = test.clients.spawn(
                 PROGRAM, "produce", "--to", f"zmq:{to}", "--keys", test.keys_for("producer"),
-                "--patience", "0", "--chunks", self.chunks, "-", stdin=subprocess.PIPE, stderr=log,
-                bufsize=0)
+                "--patience", "0", "-", stdin=subprocess.PIPE, stderr=log, bufsize=0)
         self.rate, self.lines, self.goes_on, self.stream = rate, [], True, reviews()
         self.start()
 
@@ -145,10 +144,11 @@ class ClusterTest(ProgramTest):
         self.addCleanup(self.wait_for_workers)
 
     def wait_for_workers(self):
-        """Workers outlive their killed machine for a moment, and write into the folder."""
+        """Workers and the private broker outlive their killed machine, and write its files."""
         for machine in self.machines:
             if machine.process:
                 machine.scribe.join(10)
+                wait_for_private_broker(machine.data)
 
     def tearDown(self):
         if kept := os.environ.get("FORESHARD_LOGS"):
@@ -200,10 +200,9 @@ class ClusterTest(ProgramTest):
             machine.call("cluster", "join", "--token", "-", *machine.identity(), *flags,
                          input=self.token)
         else:
-            if "--replica" not in flags:
-                flags += ("--checkpoints", f"dir:{self.folder}/checkpoints")
-            self.token = machine.call("cluster", "init", "--config", self.write_settings(**settings),
-                                      *machine.identity(), *flags).stdout
+            self.init = machine.call("cluster", "init", "--config", self.write_settings(**settings),
+                                     *machine.identity(), *flags)
+            self.token = self.init.stdout
         self.machines.append(machine)
         return machine
 
@@ -213,11 +212,6 @@ class ClusterTest(ProgramTest):
             prepare(machine)
             machine.start()
             flags, settings = (), {}
-        self.whole()
-        # New nodes are filled by moves. One that has failed meanwhile stays empty.
-        end = time.monotonic() + 10
-        self.until(lambda status: all(node["shards"] for node in status["nodes"])
-                   or time.monotonic() > end)
         return self.whole()
 
     def keys_for(self, role):
@@ -249,7 +243,7 @@ class ClusterTest(ProgramTest):
         return self.wait_for(met, seconds)
 
     def whole(self, seconds=60):
-        """Every machine that runs is heard, with its node and its vote, and every shard is live."""
+        """Every machine that runs is heard, with its node and its vote, and the job runs."""
         def is_whole(status):
             running = [one for one in self.machines if one.runs()]
             heard = {one["name"] for one in status["machines"]
@@ -257,7 +251,8 @@ class ClusterTest(ProgramTest):
             up = [node for node in status["nodes"] if node["state"] == "up"]
             voters = [one for one in status["raft"]["members"] if one["role"] != "learner"]
             return (heard >= {one.name for one in running} and is_live(status)
-                    and len(up) == sum("node" in one.roles for one in running)
+                    and owners(status) <= {one.name for one in running}
+                    and len(up) == sum(one.is_node for one in running)
                     and len(voters) >= sum(one.control for one in running))
         return self.until(is_whole, seconds)
 
@@ -267,50 +262,35 @@ class ClusterTest(ProgramTest):
         return next(one for one in self.machines if one.name == name)
 
     def goes_on(self, seconds=60, without=()):
-        """Until every shard is live, and records are applied."""
+        """Until every partition runs, and records are applied."""
         before = self.until(is_live, seconds, without)["records_applied"]
         return self.until(lambda status: is_live(status) and status["records_applied"] > before,
                           seconds, without)
 
-    def named_as_lost(self, feed):
-        """Places in feed.lines."""
-        lines_of = {int(n): range(int(first) - 1, int(last))
-                    for _, n, first, last in map(str.split, feed.chunks.read_text().splitlines())}
-        lost = set()
-        for first, byte, last in re.findall(
-                r"chunks (\d+)(?: \(from its byte (\d+) on\))? to (\d+) of producer \w+ were ack",
-                "".join(one.said() for one in self.machines)):
-            begin, there = lines_of[int(first)][0], int(byte or 0)
-            while there > 0:
-                begin, there = begin + 1, there - len(feed.lines[begin].encode())
-            lost.update(range(begin, lines_of[int(last)].stop))
-        return lost
-
-    def assert_exact(self, feed, but_for_what_is_named=False):
-        """Says how many records are lost."""
+    def assert_exact(self, feed):
         self.assertEqual(feed.finish(), 0, feed.log.read_text())
-        lost = self.named_as_lost(feed) if but_for_what_is_named else ()
-        lines = [line for n, line in enumerate(feed.lines) if n not in lost]
-        self.until(lambda status: is_live(status) and status["records_applied"] >= len(lines))
-        self.assert_holds(self.leader(), lines)
-        return len(lost)
+        self.until(lambda status: is_live(status) and status["records_applied"] >= len(feed.lines))
+        self.assert_holds(next(one for one in self.machines if one.runs() and one.is_node),
+                          feed.lines)
 
-    def assert_holds(self, edge, lines):
-        rebuilt = edge.call("rebuild").stdout
+    def assert_holds(self, machine, lines):
+        rebuilt = machine.call("rebuild").stdout
         self.assertEqual(rebuilt.count("\n"), len(lines))
         self.assertTrue(rebuilt == "".join(lines), "the stream is another")
         expected = collections.defaultdict(lambda: [0, 0])
         for row in map(json.loads, lines):
             expected[str(row["vendorId"])][0] += 1
             expected[str(row["vendorId"])][1] += row["rating"]
-        results = rows_of(edge.call("results").stdout)[1:]
+        results = rows_of(machine.call("results").stdout)[1:]
         self.assertEqual({row[0]: [int(row[1]), int(float(row[2]))] for row in results}, expected)
 
 
 def is_live(status):
-    up = {node["id"] for node in status["nodes"] if node["state"] == "up"}
-    return bool(status["shards"]) and all(shard["state"] == "live" and shard["node"] in up
-                                          for shard in status["shards"])
+    return {one["state"] for one in status["partitions"]} in ({"running"}, {"done"})
+
+
+def owners(status):
+    return {one["machine"] for one in status["partitions"] if one["state"] in ("running", "done")}
 
 
 def delayed(machine):

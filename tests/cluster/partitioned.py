@@ -1,4 +1,4 @@
-"""A partitioned cluster of real processes, and orders in JetStream, Kafka or files for it."""
+"""A cluster with several partitions, and orders in JetStream, Kafka or files for it."""
 import collections
 import contextlib
 import json
@@ -6,8 +6,10 @@ import pathlib
 import shutil
 import zlib
 
-from brokers import Kafka, NatsServer
-from machines import ClusterTest, Machine
+from brokers import Kafka, NatsServer, wait_for_private_broker
+from machines import ClusterTest
+
+NO_JOB = dict.fromkeys(["source", "key", "value", "shards"])
 
 
 class Orders:
@@ -80,19 +82,13 @@ def worker_pids(machine, job_flags=()):
 
 class PartitionedTest(ClusterTest):
     def write_job(self, **job):
-        return self.write_settings(**dict.fromkeys(["source", "key", "value", "shards"]) | job)
+        return self.write_settings(**NO_JOB | job)
 
     def start_cluster(self, *flags, roles=("edge", "node"), partitions=3, hosts=None, **job):
         """`flags` are for `cluster init`, and `job` is the [run] section."""
         for host, own in zip(hosts or self.hosts(len(roles)), roles):
-            if self.machines:
-                machine = self.add(host, own)
-            else:
-                machine = Machine(host, "m0", own, self.program)
-                self.init = machine.call("cluster", "init", "--config", self.write_job(**job),
-                                         "--partitions", partitions, *machine.identity(), *flags)
-                self.token = self.init.stdout
-                self.machines.append(machine)
+            first = () if self.machines else ("--partitions", partitions, *flags)
+            machine = self.add(host, own, *first, **NO_JOB | job)
             if not self.NAMESPACES:
                 machine.command += ["--metrics", host.at("metrics")]
             machine.start()
@@ -135,6 +131,7 @@ class PartitionedTest(ClusterTest):
             if machine.runs():
                 machine.end()
             self.wait_for(lambda one=machine: not worker_pids(one))
+            wait_for_private_broker(machine.data)
             shutil.rmtree(machine.host.folder, ignore_errors=True)
         self.machines, self.token = [], None
 

@@ -163,7 +163,7 @@ class BrokerLimitsTest(PartitionedTest):
                                                     self.replica + options))
                 self.assertEqual(self.streams(), [])
 
-    def test_single_reader_cluster_is_checked_and_takes_the_options(self):
+    def test_default_cluster_is_checked_and_takes_the_options(self):
         self.start_nats(account("max_bytes_required: true", 'publish: ["$JS.>", "own.>"]'))
         self.assertIn("max bytes", self.try_init("--replica", self.replica))
         self.assertIn("max bytes",

@@ -1,4 +1,4 @@
-"""The data format of a new cluster. trials.py has the upgrade from an older program."""
+"""The data format of a new cluster. move_trials.py has the upgrade from an older program."""
 import unittest
 
 from machines import ClusterTest

@@ -60,7 +60,7 @@ class ClusterHistory(PartitionedTest):
         self.until(lambda status: milestones(status, "deployment")[-1]["version"] > 0)
         return after
 
-    def test_a_partitioned_cluster(self):
+    def test_the_history_survives_a_failover_and_a_deployment(self):
         self.start_cluster(roles=("edge,node",) * 3, **self.job)
         self.orders.send(300)
         for machine in self.machines:
@@ -82,18 +82,6 @@ class ClusterHistory(PartitionedTest):
         status = self.running(lambda now: any(one["state"] == "dead" for one in now["nodes"]))
         self.assertEqual([one for one in milestones(status, "machine-failure")
                           if one["machine"] == stopped.name and one["ended_ms"] > stopped_ms], [])
-
-    def test_an_undivided_cluster(self):
-        self.found(self.hosts(3), ("edge,node",) * 3,
-                   "--replica", f"jetstream:{self.orders.server.address}",
-                   **dict.fromkeys(["source", "key", "value", "shards"]), **self.job)
-        self.orders.send(300)
-        self.wait_for(lambda: all(rows(one, "checkpoint") and rows(one, "sample")
-                                  for one in self.machines))
-        former, failure = self.kill_leader()
-        self.assertIn(failure, self.deploy(**{"history-bytes": 32 << 20})["milestones"])
-        samples = json.loads(former.ctl("samples", "--json").stdout)["samples"]
-        self.assertLess(samples[0]["wall_ms"], failure["wall_ms"])
 
 
 if __name__ == "__main__":

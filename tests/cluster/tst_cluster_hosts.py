@@ -9,6 +9,7 @@ import shutil
 import signal
 import unittest
 
+from brokers import wait_for_private_broker
 from handbook import blocks
 from hosts import SBIN, has_namespaces
 from machines import ClusterTest, is_live
@@ -16,8 +17,22 @@ from program import PROGRAM, ROOT
 
 CLUSTERS = ROOT / "docs/operating/clusters.md"
 SECURITY = ROOT / "docs/operating/security.md"
-UNDIVIDED = ROOT / "docs/appendix/undivided.md"
 COMMANDS_MAX = 10
+# The set-up without --partitions, from the manual of release 0.5.0.
+DEFAULT_INIT = """# on A
+echo "CREATE TABLE orders (customer TEXT, total DECIMAL(9, 2)) WITH (path = '$ORDERS'); \\
+    SELECT customer, sum(total) AS spent FROM orders GROUP BY customer;" > orders.sql
+foreshard cluster init --data orders --sql orders.sql --address "$HERE:7400" {} > token
+foreshard serve --data orders &
+"""
+DEFAULT_JOIN = """# on B and C
+foreshard cluster join --data orders --address "$HERE:7400" --token token {}
+foreshard serve --data orders &
+"""
+DEFAULT_BALANCE = """# on A
+foreshard cluster status --data orders --timeout 60
+foreshard ctl --data orders rebalance
+"""
 
 
 def steps_of(page):
@@ -36,6 +51,7 @@ class Handbook(ClusterTest):
     def setUp(self):
         super().setUp()
         self.named = dict(zip("ABC", self.hosts(3)))
+        self.addCleanup(wait_for_private_broker, self.named["A"].folder / "orders")
         self.addCleanup(self.wait_for, self.have_all_exited)
         self.orders = self.folder / "orders.csv"
         self.append("orders.csv", "customer,total", *(f"c{n % 7},{n}" for n in range(1000)))
@@ -87,11 +103,14 @@ class Handbook(ClusterTest):
         done = self.on_c("cluster", "status", "--json")
         return json.loads(done.stdout) if done.returncode == 0 else None
 
+    def assert_spent(self, count, form="d"):
+        expected = "customer,spent\n" + "".join(
+            f"c{key},{sum(range(key, count, 7)):{form}}\n" for key in range(7))
+        self.wait_for(lambda: self.on_c("results").stdout == expected)
+
     def assert_deploys(self):
         self.assertRegex(self.follow(steps_of(CLUSTERS)[-1:]), "version 1 is running\n$")
-        expected = "customer,spent\n" + "".join(
-            f"c{key},{sum(range(key, 1000, 7))}\n" for key in range(7))
-        self.wait_for(lambda: self.on_c("results").stdout == expected)
+        self.assert_spent(1000)
         self.until(lambda status: len({one["machine"] for one in status["partitions"]}) == 3)
 
     def test_the_guide_runs_as_printed(self):
@@ -112,15 +131,25 @@ class Handbook(ClusterTest):
         plain = self.clients.run("psql", "-w", "-c", "SELECT 1", server, check=False)
         self.assertRegex(plain.stderr, "TLS|SSL")
 
-    def test_the_undivided_set_up_runs_as_printed(self):
-        steps = steps_of(UNDIVIDED)
-        self.follow(steps[:-1])
+    def set_up_without_partitions(self, init_flags, join_flags=""):
+        self.follow([DEFAULT_INIT.format(init_flags), DEFAULT_JOIN.format(join_flags)])
         self.until(lambda status: is_live(status)
                    and [node["state"] for node in status["nodes"]] == ["up"] * 3)
-        self.follow(steps[-1:])
-        self.until(lambda status: status["records_applied"] == 1000
-                   and all(node["shards"] > 0 for node in status["nodes"]))
-        self.assertLessEqual(command_count(steps), COMMANDS_MAX)
+        self.follow([DEFAULT_BALANCE])
+        self.assert_spent(1000, ".2f")
+
+    def test_a_cluster_needs_no_number_of_partitions(self):
+        self.follow(steps_of(CLUSTERS)[:1])  # starts the broker
+        self.set_up_without_partitions(
+            '--replica "jetstream:nats://$A:4223,nats://$B:4223,nats://$C:4223"')
+
+    def test_a_cluster_needs_no_broker_and_survives_a_kill_of_its_own(self):
+        self.set_up_without_partitions(f"--checkpoints dir:{self.folder}/checkpoints",
+                                       "--roles control,node")
+        pid = (self.named["A"].folder / "orders/broker/nats.pid").read_text()
+        os.kill(int(pid), signal.SIGKILL)
+        self.append("orders.csv", *(f"c{n % 7},{n}" for n in range(1000, 1100)))
+        self.assert_spent(1100, ".2f")
 
 
 if __name__ == "__main__":

@@ -1,45 +1,28 @@
 """What survives a change of leader, and what happens when a store has gone back in time."""
-import fcntl
 import itertools
 import json
 import shutil
 import signal
 import unittest
 
-from machines import ClusterTest, Feed, Service, is_live, reviews
+from machines import ClusterTest, Service, reviews
 
 ALL = "edge,node"
-TWO_STAGES = """
-CREATE TABLE reviews ("vendorId" TEXT, rating INT) WITH (uri = 'zmq:tcp://127.0.0.1:1');
-CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS n
-FROM (SELECT "vendorId", count(*) AS n FROM reviews GROUP BY "vendorId") vendors;
-"""
 
 
 class Recovery(ClusterTest):
-    def test_a_new_leader_restores_no_shard_and_every_member_has_the_audit_log(self):
+    def test_every_member_has_the_audit_log_after_a_change_of_leader(self):
         hosts = self.hosts(3)
-        self.found(hosts, ("edge", "edge", "control,node"), "--replica", self.jetstream(hosts[:1]),
-                   query=TWO_STAGES, source=None, key=None, value=None, shards=2)
-        feed, node = Feed(self, 1000), self.machines[2]
-
-        def fails_over_without_restores():
-            self.goes_on()
-            self.wait_for(lambda: node.ctl("checkpoint", 1, check=False).returncode == 0)
-            self.wait_for(lambda: "checkpoint shard 1" in node.call("history").stdout)
-            leader = self.leader()
-            leader.end()
-            status = self.goes_on()
-            leader.start()
-            self.whole()
-            return status["recovery_count"] + status["restore_count"] == 0
-
-        # On an overloaded host, the node itself may be taken for dead.
-        self.wait_for(fails_over_without_restores, 120)
+        self.found(hosts, ("edge", "edge", "control,node"), "--replica", self.jetstream(hosts[:1]))
+        node = self.machines[2]
+        self.wait_for(lambda: node.ctl("checkpoint", 1, check=False).returncode == 0)
+        self.wait_for(lambda: "checkpoint shard 1" in node.call("history").stdout)
+        leader = self.leader()
+        leader.end()
+        self.whole()
+        leader.start()
+        self.whole()
         self.wait_for(lambda: node.ctl("checkpoint", 2, check=False).returncode == 0)
-        self.assertEqual(feed.finish(), 0)
-        self.wait_for(lambda: self.leader().call("results", check=False).stdout
-                      == f"n\n{len(feed.lines)}\n")
         for machine in self.machines:
             self.wait_for(lambda: "checkpoint shard 2" in machine.call("history").stdout)
             audit = machine.call("history", "--kind", "command").stdout
@@ -65,33 +48,6 @@ class Recovery(ClusterTest):
         self.assertEqual([json.loads(row)["count"] for row in self.read("out.jsonl").splitlines()],
                          [1, 2, 3])
 
-    def test_a_leader_that_lacks_what_the_sink_has_stops_and_nodes_restore(self):
-        """The control log stays, as after a power cut. Only the boxes lose their end."""
-        lines = [line.strip() for line in itertools.islice(reviews(), 300)]
-        self.append("in.jsonl", *lines[:100])
-        self.found(self.hosts(2), ("edge", "node"), source=f"jsonl:{self.folder}/in.jsonl",
-                   follow=True, sink=f"jsonl:{self.folder}/out.jsonl?mode=immediate",
-                   policy="fixed:600000")
-        edge = self.machines[0]
-        self.wait_for(lambda: self.read("out.jsonl").count("\n") == 100)
-        shutil.copytree(edge.data / "box", self.folder / "box")
-        self.append("in.jsonl", *lines[100:200])
-        self.wait_for(lambda: self.read("out.jsonl").count("\n") == 200)
-        edge.end()
-        shutil.rmtree(edge.data / "box")
-        (self.folder / "box").rename(edge.data / "box")
-        self.append("in.jsonl", *lines[200:])
-        self.assertEqual(edge.start().process.wait(60), 3)
-        with open(self.folder / "out.jsonl.lock") as lock:  # The worker has exited first.
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        self.wait_for(lambda: "the sink would miss outputs" in edge.said())
-        edge.call("resink")
-        edge.start()
-        self.until(lambda status: is_live(status) and status["records_applied"] == 300)
-        self.wait_for(lambda: self.read("out.jsonl").count("\n") >= 300)
-        self.assertCountEqual([json.loads(row)["offset"]
-                               for row in self.read("out.jsonl").splitlines()], range(300))
-
     def test_retry_and_run_leave_a_stopped_machine_unchanged(self):
         self.append("in.csv", "vendorId,rating", "a,1", 'a,"2,5"')
         self.found(self.hosts(1), [ALL], source=f"csv:{self.folder}/in.csv")
@@ -105,8 +61,8 @@ class Recovery(ClusterTest):
         before = files()
         for command in (["retry", "--rejects", "--decimal", ","],
                         ["run", "--config", "stream.toml", "--until-end"]):
-            self.assertIn("belongs to a cluster machine",
-                          self.call(*command, "--data", edge.data, code=2).stderr)
+            self.assertIn("belongs to a partitioned cluster",
+                          self.call(*command, "--data", edge.data, code=5).stderr)
             self.assertEqual(files(), before)
 
     @unittest.skipUnless(shutil.which("etcd") and shutil.which("etcdctl"), "etcd is not installed")
@@ -132,7 +88,8 @@ class Recovery(ClusterTest):
                    or not behind.ctl("split", 0, check=False))
         behind.end(signal.SIGTERM)
         self.append("in.jsonl", *map(str.strip, lines[100:200]))
-        shards = self.until(lambda status: status["records_applied"] == 200)["shards"]
+        shards = self.until(lambda status: status["records_applied"] == 200
+                            and len(status["shards"]) > 8)["shards"]
         ahead = self.leader()
         ahead.end()
         etcd.end()
@@ -146,11 +103,11 @@ class Recovery(ClusterTest):
         self.assertIn("copied", ahead.call("cluster", "recover-etcd").stderr)
         self.assertIn("already has", behind.call("cluster", "recover-etcd").stderr)
         self.append("in.jsonl", *map(str.strip, lines[200:]))
-        behind.start()  # gives way to the last leader, and must remain a candidate
-        self.wait_for(lambda: "waiting up to 30 s" in behind.said())
+        behind.start()
         ahead.start()
-        self.assertEqual(len(self.whole()["shards"]), len(shards))
-        self.until(lambda status: status["records_applied"] == 300)
+        self.whole()
+        self.until(lambda status: (status["records_applied"], len(status["shards"]))
+                   == (300, len(shards)))
         self.assert_holds(self.leader(), lines)
 
 

@@ -8,13 +8,13 @@ import signal
 import unittest
 
 from elastic import ElasticTest
-from machines import Feed, Service, is_live
+from machines import Service
 from partitioned import worker_pids
 from program import PROGRAM, rows_of
 
 
 def children_of(machine):
-    """Without its worker."""
+    """Without its workers."""
     children = []
     for thread in pathlib.Path(f"/proc/{machine.process.pid}/task").iterdir():
         with contextlib.suppress(OSError):  # the thread has exited
@@ -32,9 +32,7 @@ def is_running(pid):
 class Elastic(ElasticTest):
     def test_nodes_join_and_leave_by_live_moves(self):
         hosts = self.hosts(2)
-        self.found(hosts[:1], ["edge,node"], balance="off", sink=f"jsonl:{self.folder}/out.jsonl")
-        feed = Feed(self, 1000)
-        self.goes_on()
+        self.start_alone(hosts[0], balance="off")
         second = self.add(hosts[1], "node").start()
         third = self.elastic("third")
         self.settled(3)
@@ -49,15 +47,10 @@ class Elastic(ElasticTest):
         third.start()
         self.assertEqual([node["id"] for node in self.settled(2)["nodes"]], [0, 1])
         self.assert_undisturbed()
-        self.assert_exact(feed)
-        self.until(lambda status: status["sink"]["caught_up"])
-        self.assertEqual(self.machines[0].end(signal.SIGTERM), 0)
-        self.assertEqual(len(self.read("out.jsonl").splitlines()), len(feed.lines))
+        self.assert_all_counted()
 
     def test_local_children_follow_the_wanted_count_and_end_with_their_parent(self):
-        self.found(self.hosts(1), ["edge,node"], provision_delay="300ms")
-        leader = self.machines[0]
-        feed = Feed(self, 1000)
+        leader = self.start_alone(self.hosts(1)[0], provision_delay="300ms")
         for count in 3, 2:
             self.scale(count)
             self.settled(count)
@@ -74,7 +67,7 @@ class Elastic(ElasticTest):
         leader.start()
         self.settled(2)
         self.assertEqual(leader.said().count("a token ("), 1)
-        self.assert_exact(feed)
+        self.assert_all_counted()
 
     def test_a_command_that_fails_hangs_or_is_late_costs_no_data(self):
         script, request = self.folder / "scale.sh", self.folder / "request"
@@ -84,9 +77,7 @@ class Elastic(ElasticTest):
             script.with_suffix(".new").rename(script)
 
         behave("echo no quota >&2; exit 7")
-        self.found(self.hosts(1), ["edge,node"], provisioner=f"exec:sh {script}",
-                   provision_timeout="2s")
-        feed = Feed(self, 500)
+        self.start_alone(self.hosts(1)[0], provisioner=f"exec:sh {script}", provision_timeout="2s")
         self.scale(2)
         self.problem("exited with code 7 (no quota)")
         behave("sleep 100")
@@ -105,7 +96,7 @@ class Elastic(ElasticTest):
         node.end()  # already drained, so even SIGKILL restores nothing
         self.settled(1)
         self.assert_undisturbed()
-        self.assert_exact(feed)
+        self.assert_all_counted()
 
     def test_threads_enter_and_leave_service_in_one_process(self):
         host = self.hosts(1)[0]
@@ -119,7 +110,9 @@ class Elastic(ElasticTest):
         def has(nodes, records):
             done = host.run(PROGRAM, "ctl", "--connect", endpoint, "status", "--json", check=False)
             status = json.loads(done.stdout) if done.returncode == 0 else None
-            return (status and is_live(status) and status["records_applied"] == records
+            return (status and status["records_applied"] == records
+                    and {one["state"] for one in status["shards"]} == {"live"}
+                    and {one["state"] for one in status["nodes"]} == {"up"}
                     and len(status["nodes"]) == len({s["node"] for s in status["shards"]}) == nodes
                     and status)
 

@@ -16,8 +16,7 @@ import unittest
 
 from elastic import ElasticTest
 from hosts import Loopback
-from machines import Feed, Machine, Service
-from moving import MovingTest
+from machines import Machine, Service
 from program import PROGRAM, ROOT
 
 MANIFESTS = ROOT / "installer/kubernetes"
@@ -45,7 +44,7 @@ class MockApi(http.server.BaseHTTPRequestHandler):
         pass
 
 
-class Kubernetes(ElasticTest, MovingTest):
+class Kubernetes(ElasticTest):
     namespace = "default"
 
     def setUp(self):
@@ -70,7 +69,7 @@ class Kubernetes(ElasticTest, MovingTest):
         self.settled(3)
         self.scale(2)
         self.wait_for(lambda: replicas() == 1)
-        self.assertNotIn(1, {shard["node"] for shard in self.until(bool)["shards"]})
+        self.assertNotIn(high.name, {one["machine"] for one in self.until(bool)["partitions"]})
         self.assertEqual(high.end(signal.SIGTERM), 0)
         self.settled(2)
         self.assert_undisturbed()
@@ -85,27 +84,14 @@ class Kubernetes(ElasticTest, MovingTest):
         self.addCleanup(server.shutdown)
         return server
 
-    def test_the_example_job_autoscales_a_partitioned_cluster(self):
+    def test_the_example_job_orders_its_minimum_of_pods(self):
         server = self.start_mock()
         job = tomllib.loads((MANIFESTS / "job.toml").read_text())["run"]
         self.bearer.write_text("valid\n")
-        self.start_job(["edge,node"], hosts=[self.host], autoscale=job["autoscale"], provisioner=(
+        self.start_alone(self.host, autoscale=job["autoscale"], provisioner=(
             f"{job['provisioner']}?server=https://127.0.0.1:{server.server_port}"
             f"&token={self.bearer}&cacert={self.cert}"))
-
-        def owners(status):
-            return {one["machine"] for one in status["partitions"] if one["state"] == "running"}
         self.wait_for(lambda: server.replicas == 2)  # the minimum counts three edge pods
-        high = self.elastic(f"{NAME}-1")
-        self.until(lambda status: owners(status) == {"m0", high.name})
-        self.elastic(f"{NAME}-0")
-        self.until(lambda status: status["capacity"]["live"] == 3)
-        self.leader().ctl("autoscale", "--nodes", "2..2")
-        self.wait_for(lambda: server.replicas == 1)
-        self.assertNotIn(high.name, {one["machine"] for one in self.until(bool)["partitions"]})
-        self.assertEqual(high.end(signal.SIGTERM), 0)
-        self.until(lambda status: len(status["machines"]) == 2 and not status["recovery_count"])
-        self.assert_all_counted()
 
     def test_the_example_job_is_valid_sql(self):
         text = (MANIFESTS / "job.sql").read_text()
@@ -119,9 +105,8 @@ class Kubernetes(ElasticTest, MovingTest):
                                      KUBERNETES_SERVICE_PORT=str(server.server_port))
         authority, _ = self.certificate("other")
         self.bearer.write_text("expired\n")
-        self.found([self.host], ["edge,node"],
-                   provisioner=f"kubernetes:default/{NAME}?token={self.bearer}&cacert={authority}")
-        feed = Feed(self, 500)
+        self.start_alone(self.host, provisioner=(
+            f"kubernetes:default/{NAME}?token={self.bearer}&cacert={authority}"))
         self.scale(3)
         self.problem("SSL peer certificate")
         shutil.copy(self.cert, authority)
@@ -131,7 +116,7 @@ class Kubernetes(ElasticTest, MovingTest):
         self.elastic(f"{NAME}-0", folder="empty-disk")
         self.wait_for(lambda: self.machines[0].said().count("joins as node") == 3)
         self.settled(2)
-        self.assert_exact(feed)
+        self.assert_all_counted()
 
     def api(self, path, body=None):
         """Sends a request as the administrator. Returns None after an error."""
@@ -218,10 +203,9 @@ class Kubernetes(ElasticTest, MovingTest):
         issued = self.api("/api/v1/namespaces/default/serviceaccounts/foreshard-edge/token",
                           "spec: {}")
         self.bearer.write_text(issued["status"]["token"])
-        self.found([self.host], ["edge,node"], provisioner=(
+        self.start_alone(self.host, provisioner=(
             f"kubernetes:{NAME}?server=https://{self.host.at('api')}"
             f"&token={self.bearer}&cacert={self.cert}"))
-        feed = Feed(self, 500)
         self.scale(3)
         self.problem("HTTP 403")
         self.create("RoleBinding")
@@ -234,7 +218,7 @@ class Kubernetes(ElasticTest, MovingTest):
         self.shrink_from_two_pods(replicas)
         self.scale(1)
         self.wait_for(lambda: replicas() == 0)
-        self.assert_exact(feed)
+        self.assert_all_counted()
         self.assert_manifests_are_valid()
 
 

@@ -54,8 +54,8 @@ class LostCluster(PartitionedTest):
         finally:
             self.assertEqual(tables(), expected)
 
-    def restore_into_newer_tables(self, before, *afterwards):
-        machine = self.found_cluster(*before).start()
+    def test_keyed_tables_continue_after_a_restore_with_any_number_of_partitions(self):
+        machine = self.found_cluster("--partitions", 2).start()
         self.send("a", 1)
         self.send("a", 1)
         self.assert_tables(a=4)
@@ -64,7 +64,7 @@ class LostCluster(PartitionedTest):
             self.sql(f"""CREATE TRIGGER keep_{table} BEFORE DELETE ON {table}
                 BEGIN SELECT raise(ABORT, 'deleted'); END""")
         self.assertEqual(len(self.sql("SELECT 1 FROM sqlite_master WHERE type = 'trigger'")), 2)
-        for restores, flags in enumerate(afterwards, 1):
+        for restores, flags in enumerate([(), ("--partitions", 1), ()], 1):
             self.send("a", 5)
             self.send("b", 1)
             self.assert_tables(a=14, b=2 * restores)
@@ -74,12 +74,6 @@ class LostCluster(PartitionedTest):
             self.assertIn(("a", 4), self.sql("SELECT k, n FROM totals"))
             machine.start()
             self.assert_tables(a=4, b=2 * restores)
-
-    def test_keyed_tables_continue_after_a_restore_with_any_number_of_partitions(self):
-        self.restore_into_newer_tables(("--partitions", 2), (), ("--partitions", 1), ())
-
-    def test_keyed_tables_of_a_default_cluster_continue_after_a_restore(self):
-        self.restore_into_newer_tables((), ())
 
     def test_a_table_whose_keys_come_from_a_lookup_is_not_set_back(self):
         self.append("names.csv", "k,name", "a,x")
@@ -105,8 +99,8 @@ class LostCluster(PartitionedTest):
         self.send("a", 1)
         self.assert_tables(x=6)
 
-    def recover_from_one_machine(self, *flags):
-        self.found_cluster(*flags).start()
+    def test_one_machine_and_the_broker_recover_a_job(self):
+        self.found_cluster("--partitions", 2).start()
         for host in self.hosts(2):
             survivor = self.add(host, "edge,node").start()
         self.send("a", 1)
@@ -128,12 +122,6 @@ class LostCluster(PartitionedTest):
         self.add(self.hosts(1)[0], "node").start()
         self.send("a", 1)
         self.assert_tables(a=6)
-
-    def test_one_machine_and_the_broker_recover_a_partitioned_job(self):
-        self.recover_from_one_machine("--partitions", 2)
-
-    def test_one_machine_and_the_broker_recover_the_job_of_a_default_cluster(self):
-        self.recover_from_one_machine()
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ import signal
 import subprocess
 import unittest
 
-from machines import ClusterTest, Machine, is_live, reviews
+from machines import ClusterTest, Machine, reviews
 from program import PROGRAM, ROOT
 
 ALL = "edge,node"
@@ -35,10 +35,10 @@ class TakeOver(ClusterTest):
     def take_over_and_lose_the_first(self, **settings):
         self.found(self.places, (ALL, ALL, "control"), "--replica", self.replica, **settings)
         self.machines[0].end()
-        self.assertIn("a cluster has taken it over", self.first.call(
+        self.assertIn("belongs to a partitioned cluster", self.first.call(
             "run", "--config", "stream.toml", "--until-end", check=False).stderr)
         shutil.rmtree(self.first.data)
-        self.until(is_live)
+        self.whole()
         return self.machines[1]
 
     def test_state_savepoint_source_and_sink_continue(self):

@@ -13,7 +13,7 @@ import sqlite3
 import subprocess
 import sys
 import time
-from typing import Any, Callable
+from typing import Any, Callable, Sequence
 
 from brokers import NATS_SERVER
 
@@ -51,11 +51,13 @@ class ArchivedCluster(contextlib.ExitStack):
         super().__init__()
         self.program, self.folder = program, home / name
         self.processes: list[subprocess.Popen[bytes]] = []
+        self.armed: dict[subprocess.Popen[bytes], tuple[str, Sequence[str]]] = {}
+        self.crashes: set[str] = set()
 
-    def spawn(self, ending: signal.Signals, *command: Any) -> None:
+    def spawn(self, ending: signal.Signals, *command: Any, **variables: str) -> None:
         with open(self.folder / "log", "a") as log:
             process = subprocess.Popen(command, cwd=self.folder, stdout=log, stderr=log,
-                                       process_group=0)
+                                       process_group=0, env=os.environ | variables)
         self.processes.append(process)
 
         def end() -> None:
@@ -72,8 +74,24 @@ class ArchivedCluster(contextlib.ExitStack):
                    "-sd", "js")
         self.wait_for("the broker", listens)
 
-    def serve(self, machine: str) -> None:
-        self.spawn(signal.SIGKILL, self.program, "serve", "--data", machine)
+    def serve(self, machine: str, crash_points: Sequence[str] = ()) -> None:
+        """The machine is killed at each of the points in turn, and wait_for() restarts it."""
+        variables = {"FORESHARD_CRASH_AT": f"{crash_points[0]}:1"} if crash_points else {}
+        self.spawn(signal.SIGKILL, self.program, "serve", "--data", machine, **variables)
+        if crash_points:
+            self.armed[self.processes[-1]] = machine, crash_points
+
+    def restart_crashed(self) -> list[int | None]:
+        """Returns the exit codes of the other processes."""
+        codes = {process: process.poll() for process in self.processes}
+        for process in list(self.armed):
+            if codes[process] == -signal.SIGKILL:
+                machine, (point, *later) = self.armed.pop(process)
+                self.crashes.add(point)
+                self.processes.remove(process)
+                codes[process] = None
+                self.serve(machine, later)
+        return list(codes.values())
 
     def call(self, *arguments: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run([self.program, *arguments], cwd=self.folder, capture_output=True,
@@ -82,7 +100,7 @@ class ArchivedCluster(contextlib.ExitStack):
     def wait_for(self, what: str, condition: Callable[[], Any]) -> Any:
         deadline = time.monotonic() + 120
         while not (answer := condition()):
-            codes = [process.poll() for process in self.processes]
+            codes = self.restart_crashed()
             if time.monotonic() > deadline or set(codes) != {None}:
                 raise AssertionError(f"gave up waiting for {what}; exit codes {codes}\n"
                                      + (self.folder / "log").read_text("latin-1")[-3000:])

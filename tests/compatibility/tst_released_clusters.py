@@ -7,6 +7,7 @@ import subprocess
 import unittest
 
 from archived_cluster import HOME, ORDERS_HOME, MACHINES, ArchivedCluster, enter_namespaces
+from brokers import wait_for_private_broker
 from program import PROGRAM
 from released_cases import RELEASED
 
@@ -21,25 +22,30 @@ def unpacked(archive, name):
         subprocess.run(["tar", "-xJf", RELEASED / archive, "-C", home, "--no-same-owner",
                         "--no-anchored", name], check=True)
         cluster.callback(shutil.rmtree, cluster.folder, ignore_errors=True)
+        for machine in MACHINES:
+            cluster.callback(wait_for_private_broker, cluster.folder / machine)
         yield cluster
 
 
 @unittest.skipUnless(ISOLATED, "mount and network namespaces are not available")
 class ReleasedClusters(unittest.TestCase):
-    def assert_resumes(self, cluster):
+    def assert_resumes(self, cluster, crash_points=()):
         expected = json.loads((cluster.folder / "expected.json").read_text())
         self.assertTrue(0 < len(cluster.sink_rows()) < len(expected["minutes"]))
         if (cluster.folder / "js").exists():
             cluster.start_broker()
         for machine in MACHINES:
-            cluster.serve(machine)
+            cluster.serve(machine, crash_points)
         cluster.wait_for("the new format", lambda: cluster.status().get("data_format") == 6)
+        cluster.wait_for("the conversion", lambda: {"running"} == {
+            one["state"] for one in cluster.status().get("partitions", [])})
         cluster.wait_for("the view", lambda: cluster.view_rows() == expected["sizes"])
         cluster.wait_for("the sink", lambda: len(cluster.sink_rows()) >= len(expected["minutes"]))
         cluster.wait_for("verify to pass",
                          lambda: cluster.call("verify", "--data", cluster.leader()).returncode == 0)
         self.assertEqual(cluster.sink_rows(), expected["minutes"])
         self.assertEqual({process.poll() for process in cluster.processes}, {None})
+        self.assertEqual(cluster.crashes, set(crash_points))
 
     def assert_each_release_resumes(self, name):
         archives = sorted(RELEASED.glob("clusters/*.tar.xz"))
@@ -60,6 +66,14 @@ class ReleasedClusters(unittest.TestCase):
             # Also on the edges that have not led: 1,200 orders and three that close the windows.
             streams = {cluster.call("rebuild", "--data", one).stdout for one in MACHINES}
             self.assertEqual([stream.count("}\n") for stream in streams], [1203])
+
+    def test_a_kill_at_each_step_of_the_conversion_loses_nothing(self):
+        listed = subprocess.check_output([PROGRAM, "crash-points"], text=True).split()
+        points = [word for word in listed if word.startswith("conversion.")]  # in their order
+        self.assertGreaterEqual(len(points), 5)
+        for release, name in ("e40478d1", "no-broker"), ("cc1581b7", "single-reader"):
+            with self.subTest(name), unpacked(f"clusters/{release}.tar.xz", name) as cluster:
+                self.assert_resumes(cluster, points)
 
     def test_a_partitioned_cluster_resumes(self):
         self.assert_each_release_resumes("partitioned")

@@ -1,6 +1,7 @@
 """Kafka and NATS for the tests beside this file. Each belongs to a ProgramTest and ends with it."""
 import atexit
 import collections
+import contextlib
 import functools
 import json
 import os
@@ -24,6 +25,16 @@ NATS_SERVER = shutil.which("nats-server") or "/usr/sbin/nats-server"
 
 KafkaMessage = collections.namedtuple("KafkaMessage", "partition offset key value headers")
 NatsMessage = collections.namedtuple("NatsMessage", "subject reply headers value")
+
+
+def wait_for_private_broker(data: pathlib.Path) -> None:
+    """It outlives its killed machine by a second, and writes to the data directory as it exits."""
+    deadline = time.monotonic() + 60
+    with contextlib.suppress(OSError, ValueError):
+        command = pathlib.Path(f"/proc/{int((data / 'broker/nats.pid').read_text())}/cmdline")
+        while b"nats" in command.read_bytes():
+            assert time.monotonic() < deadline, "the private broker has outlived its machine"
+            time.sleep(0.05)
 
 
 def nats_version():

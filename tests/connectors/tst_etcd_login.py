@@ -4,6 +4,7 @@ import subprocess
 import unittest
 from unittest import mock
 
+from brokers import wait_for_private_broker
 from counting import CountingTest
 from program import PROGRAM, reserve_port
 
@@ -84,6 +85,7 @@ class Servers(EtcdTest):
                        capture_output=True)
 
     def serve(self):
+        self.addCleanup(wait_for_private_broker, self.folder / "data")
         return self.spawn("serve.log", PROGRAM, "serve", "--data", "data", "--verbose")
 
     def commit_a_checkpoint(self):
@@ -121,6 +123,7 @@ class Servers(EtcdTest):
         self.commit_a_checkpoint()
         machine.kill()
         machine.wait()
+        wait_for_private_broker(self.folder / "data")
         for path in self.folder / "serve.log", *(self.folder / "data").rglob("*"):
             self.assertFalse(path.is_file() and b"sesame" in path.read_bytes(), path)
 

@@ -68,7 +68,7 @@ class Cluster(PartitionedTest):
         total = sum(json.loads(line)["total"] for line in self.orders.lines)
         self.wait_for(lambda: sum(row[1] for row in client.execute("TABLE spent")) == total)
 
-    def test_an_undivided_job_through_a_restart_of_its_edge(self):
+    def test_a_default_cluster_through_a_restart_of_its_edge(self):
         self.found(self.hosts(2), ("edge", "node"), source=None, key=None, value=None, shards=2,
                    query=self.query)
         changes = Subscription(self.client(self.machines[1]), "spent")

@@ -7,7 +7,6 @@ import sqlite3
 import unittest
 
 from changing import BY_SHOP, GenerationTest
-from machines import Machine
 from partitioned import NatsOrders
 
 
@@ -82,21 +81,6 @@ class Edits(GenerationTest):
         self.assert_soon(lambda: self.shops("town, n"),
                          collections.Counter(f"t{int(row['shop'][1]) % 2}" for row in rows))
         self.assert_results(f"n\n{len(rows)}\n", "--view", "total")
-
-    def test_an_undivided_job_whose_source_has_deleted_input_keeps_its_views(self):
-        machine = Machine(self.hosts(1)[0], "m0", "edge,node", self.program)
-        machine.call("cluster", "init", "--config", self.write_job(**self.current()), "--replica",
-                     f"jetstream:{self.orders.server.address}", *machine.identity())
-        self.machines.append(machine)
-        machine.start()
-        self.change_rates()
-        self.orders.client.api("STREAM.PURGE.ORDERS", seq=20)
-        self.views["total"] = "SELECT count(*) AS n FROM t"
-        self.assertIn("add --partitions", self.edit(check=False).stderr)
-        self.edit("--partitions", 1)
-        self.runs_with(1)
-        self.assert_kept()
-        self.assert_results(f"n\n{len(self.orders.lines)}\n", "--view", "total")
 
     def test_input_that_the_logs_lack_must_be_accepted_and_a_backup_has_the_edited_job(self):
         self.start_cluster(roles=("edge",), partitions=1, **self.current())

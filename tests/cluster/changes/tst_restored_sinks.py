@@ -131,7 +131,7 @@ class RestoredSinks(PartitionedTest):
         self.call("restore", "--from", "backup", "--data", "third", "--sql", "job.sql", code=4)
         self.assertEqual(self.counted(), 50)
 
-    def test_an_undivided_cluster_continues_the_sinks(self):
+    def test_a_default_cluster_continues_the_sinks(self):
         self.add(self.hosts(1)[0], "edge,node", "--from", self.folder / "backup",
                  "--accept-repeats", query=self.query,
                  **dict.fromkeys(["source", "key", "value", "shards"])).start()

@@ -5,7 +5,7 @@ import pathlib
 import signal
 import unittest
 
-from machines import Service
+from machines import Service, owners
 from moving import MovingTest
 from program import PROGRAM, rows_of
 
@@ -14,10 +14,6 @@ def has_libtorch(pid):
     with contextlib.suppress(OSError):
         return "libtorch" in pathlib.Path(f"/proc/{pid}/maps").read_text("latin-1")
     return False
-
-
-def owners(status):
-    return {one["machine"] for one in status["partitions"] if one["state"] == "running"}
 
 
 class PartitionAutoscale(MovingTest):

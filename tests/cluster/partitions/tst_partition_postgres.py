@@ -63,13 +63,6 @@ class PartitionPostgres(PartitionedTest):
         self.wait_for_view(query, "up/m0")
         self.assertEqual(self.db.slot("count(*)"), "1")
 
-    def test_local_acknowledgement_is_refused(self):
-        self.append("job.sql", self.db.tables("t (id INT PRIMARY KEY)") + "SELECT id FROM t")
-        refused = self.call("cluster", "init", "--data", "m", "--sql", "job.sql", "--ack", "local",
-                            "--address", self.clients.at("machines"),
-                            "--replica", self.jetstream([self.clients]), code=2)
-        self.assertIn("--ack local cannot be used with postgres-cdc", refused.stderr)
-
 
 if __name__ == "__main__":
     unittest.main()

@@ -116,9 +116,8 @@ class OnePartition(ProducerTest):
         endpoint, out = f"ipc://{self.folder}/sink.sock", self.folder / "out.csv"
         self.clients.spawn(PROGRAM, "sink", "--listen", endpoint, "--out", f"csv:{out}",
                            stderr=subprocess.DEVNULL)
-        self.start_cluster(*self.replica, "--ack", "local", partitions=1,
+        self.start_cluster(*self.replica, partitions=1,
                            query=QUERY.format(UNUSED), sink=f"zmq:{endpoint}")
-        self.assertIn("--ack local has no effect", self.init.stderr)
 
         def is_complete():
             rows = collections.Counter()

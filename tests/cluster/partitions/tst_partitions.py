@@ -35,12 +35,10 @@ class PartitionsTest(PartitionedTest):
         for job, flags, reason in [
                 ({"source": "synth:uniform"}, [], "a synth: source"),
                 ({"source": "jsonl:-"}, [], "standard input"),
-                ({"source": "jsonl:/orders/*.jsonl"}, [], "add --replica"),
                 ({"source": f"kafka:{broker}/orders"}, [], "--checkpoints is required"),
                 ({**nats, "sink": f"zmq:tcp://{broker}"}, [], "a zmq: sink"),
                 ({**nats, "autoscale": "4..1"}, [], "--autoscale 4..1"),
                 ({**nats, "provisioner": "exec:"}, [], "--provisioner"),
-                (nats, ["--ack", "local"], "--ack local"),
                 (nats, ["--replica", "dir:/replica"], "--replica")]:
             with self.subTest(reason):
                 done = self.call("cluster", "init", "--data", "m", "--partitions", 2, "--address",
