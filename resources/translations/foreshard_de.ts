@@ -1693,7 +1693,6 @@
     <message><source>etcd stores the control log and elects the leader.</source><translation>etcd speichert das Control-Log und wählt den Leader.</translation></message>
     <message><source>1 member: commits are durable on this machine only.</source><translation>1 Mitglied: Commits sind nur auf dieser Maschine gesichert.</translation></message>
     <message><source>No other member could take over.</source><translation>Kein anderes Mitglied könnte übernehmen.</translation></message>
-    <message><source>Only a machine with the role edge can take over.</source><translation>Nur eine Maschine mit der Rolle edge kann übernehmen.</translation></message>
     <message><source>etcd does not let you choose the leader.</source><translation>Mit etcd lässt sich der Leader nicht auswählen.</translation></message>
     <message><source>External members vote, but cannot run the job.</source><translation>Externe Mitglieder stimmen ab, können den Job aber nicht ausführen.</translation></message>
     <message><source>Select a follower to make it the leader.</source><translation>Einen Follower auswählen, um ihn zum Leader zu machen.</translation></message>

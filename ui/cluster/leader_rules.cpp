@@ -16,11 +16,6 @@ const MachineSnapshot* machineOfMember(const ClusterSnapshot& snapshot, std::int
     return found == snapshot.machines.end() ? nullptr : &*found;
 }
 
-bool canLead(const MachineSnapshot& machine)
-{
-    return machine.roles.find("edge") != std::string::npos;
-}
-
 }  // namespace
 
 QString memberName(const ClusterSnapshot& snapshot, std::uint32_t member)
@@ -65,9 +60,6 @@ namespace {
 QString successorObstacle(const ClusterSnapshot& snapshot)
 {
     if (snapshot.raft.members.size() < 2) return QObject::tr("No other member could take over.");
-    if (!snapshot.machines.empty() && snapshot.partitions.empty()
-        && std::ranges::count_if(snapshot.machines, canLead) < 2)
-        return QObject::tr("Only a machine with the role edge can take over.");
     return {};
 }
 
@@ -92,9 +84,7 @@ QString transferObstacle(const ClusterSnapshot& snapshot, std::optional<std::uin
     if (target == raft.members.end() || target->role != RaftRole::kFollower)
         return QObject::tr("Select a follower to make it the leader.");
     if (isUnreachable(*target)) return QObject::tr("This member is unreachable.");
-    const MachineSnapshot* const machine = machineOfMember(snapshot, target->id);
-    if (machine == nullptr || canLead(*machine) || !snapshot.partitions.empty()) return {};
-    return QObject::tr("Only a machine with the role edge can take over.");
+    return {};
 }
 
 }  // namespace foreshard::ui
