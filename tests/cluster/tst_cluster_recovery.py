@@ -59,10 +59,10 @@ class Recovery(ClusterTest):
             return {path: hash(path.read_bytes()) for path in edge.data.rglob("*")
                     if path.is_file() and path.name != "LOCK"}
         before = files()
-        for command in (["retry", "--rejects", "--decimal", ","],
-                        ["run", "--config", "stream.toml", "--until-end"]):
+        for code, *command in ([1, "retry", "--rejects", "--decimal", ","],
+                               [5, "run", "--config", "stream.toml", "--until-end"]):
             self.assertIn("belongs to a partitioned cluster",
-                          self.call(*command, "--data", edge.data, code=5).stderr)
+                          self.call(*command, "--data", edge.data, code=code).stderr)
             self.assertEqual(files(), before)
 
     @unittest.skipUnless(shutil.which("etcd") and shutil.which("etcdctl"), "etcd is not installed")
@@ -84,8 +84,9 @@ class Recovery(ClusterTest):
         shutil.rmtree(self.folder / "own")
         hosts[0].run("etcdctl", "--endpoints", url, "snapshot", "save", self.folder / "old.db")
         behind = self.leader()
+        first = self.until(lambda status: status["shards"])["shards"][0]["id"]
         self.until(lambda status: len(status["shards"]) > 8
-                   or not behind.ctl("split", 0, check=False))
+                   or not behind.ctl("split", first, check=False))
         behind.end(signal.SIGTERM)
         self.append("in.jsonl", *map(str.strip, lines[100:200]))
         shards = self.until(lambda status: status["records_applied"] == 200

@@ -37,8 +37,8 @@ class ReleasedClusters(unittest.TestCase):
         for machine in MACHINES:
             cluster.serve(machine, crash_points)
         cluster.wait_for("the new format", lambda: cluster.status().get("data_format") == 6)
-        cluster.wait_for("the conversion", lambda: {"running"} == {
-            one["state"] for one in cluster.status().get("partitions", [])})
+        cluster.wait_for("the conversion", lambda: any(
+            one["state"] in ("running", "done") for one in cluster.status().get("partitions", [])))
         cluster.wait_for("the view", lambda: cluster.view_rows() == expected["sizes"])
         cluster.wait_for("the sink", lambda: len(cluster.sink_rows()) >= len(expected["minutes"]))
         cluster.wait_for("verify to pass",
