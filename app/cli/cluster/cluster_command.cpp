@@ -166,6 +166,7 @@ Status choosePartitions(InitFlags& flags)
     Roster& roster = flags.roster;
     const bool isGiven = roster.partitions != 0;
     roster.plainFirstSink = !isGiven;
+    if (!isGiven) roster.choosesPartitions = roster.awaitsJob;
     FS_TRY_STATUS(openSavedJob(flags));
     if (!isGiven) roster.partitions = flags.saved ? std::max(1U, flags.saved->partitions) : 1;
     if (!flags.saved) return {};

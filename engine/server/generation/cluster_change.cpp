@@ -1,6 +1,7 @@
 #include "engine/server/generation/cluster_change.h"
 
 #include "engine/cluster/membership/format_policy.h"
+#include "engine/cluster/membership/roster_core.h"
 #include "engine/common/base/error_reason.h"
 #include "engine/common/model/job/job.h"
 #include "engine/connectors/broker/broker_address.h"
@@ -20,6 +21,7 @@
 #include "engine/server/generation/left_slots.h"
 #include "engine/server/host/pipeline_options.h"
 #include "engine/server/machine/cluster_client.h"
+#include "engine/server/partition/default_partitions.h"
 #include "engine/server/partition/partition_options.h"
 #include "engine/server/partition/settings_change.h"
 #include "engine/server/sql/sql_job.h"
@@ -63,6 +65,10 @@ Status planGeneration(const ClusterChange::Options& change, bool reprocesses, Ne
     // A new job has new stream ids, so that the sinks refuse the old one.
     roster.runStream = partitionStream(reprocesses ? roster.generation : sinkClusterOf(roster), 0);
     FS_TRY(next.words, nextWords(change, reprocesses));
+    if (roster.awaitsJob && roster.choosesPartitions && change.partitions == 0) {
+        FS_TRY(roster.partitions,
+               defaultPartitions(next.words, roster, countOf(roster, MachineRole::kNode)));
+    }
     FS_TRY(const EngineHostOptions job, compileWanted(change, next.words, roster));
     FS_TRY(const JobDescription description, describeJob(job.edge.schema));
     FS_TRY_STATUS(storeNextPlan(description.storedPlan, next));

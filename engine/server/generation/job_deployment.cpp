@@ -91,7 +91,7 @@ Result<ClusterChange::Options> changeOptionsOf(const JobDeployment& job)
                                    job.folder,
                                    job.here,
                                    {},
-                                   job.here.roster.partitions,
+                                   job.here.roster.awaitsJob ? 0 : job.here.roster.partitions,
                                    {},
                                    request.isDryRun ? kPlanPatience : kDeployPatience,
                                    command.acceptPartial,

@@ -8,6 +8,7 @@
 #include "engine/connectors/postgres/replication_slots.h"
 #include "engine/connectors/postgres/table_address.h"
 #include "engine/dataflow/shuffle/partitioned_job.h"
+#include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/sql_state.h"
 #include "engine/query/pipeline/table/describe_job.h"
 #include "engine/query/pipeline/table/stored_plan.h"

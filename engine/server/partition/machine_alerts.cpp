@@ -80,7 +80,7 @@ MachineAlerts::MachineAlerts(const MachineOptions& options, Machine self, Strand
 void MachineAlerts::configure(const Roster& roster)
 {
     if (!self_.is(MachineRole::kControl)) return;
-    const Result<RunWords> words = options_.readSettings(roster.settings);
+    const Result<RunWords> words = decodeSettings(roster.settings);
     const Result<AlertSettings> settings =
         words.ok() ? alertSettingsOf(words->alerts) : Result<AlertSettings>(words.error());
     if (settings.ok()) return monitor_.configure(*settings);

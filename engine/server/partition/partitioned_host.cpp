@@ -131,7 +131,7 @@ private:
 
     Result<RunWords> readWords() const
     {
-        return now_.self.is(MachineRole::kControl) ? options_.readSettings(now_.roster.settings)
+        return now_.self.is(MachineRole::kControl) ? decodeSettings(now_.roster.settings)
                                                    : RunWords{};
     }
 
