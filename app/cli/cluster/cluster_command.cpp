@@ -181,7 +181,8 @@ Status chooseBroker(InitFlags& flags)
     if (!roster.awaitsJob) {
         FS_TRY(const RunWords words, jobWordsOf(flags, roster.settings));
         FS_TRY_STATUS(partitionedJobOptions(words, roster));
-        if (roster.replica.empty()) {
+        // A cluster that was not asked for partitions writes nothing to its source's broker.
+        if (roster.replica.empty() && !roster.plainFirstSink) {
             FS_TRY(roster.replica, replicaOfSource(words));
         }
     }
@@ -378,8 +379,8 @@ void addPlaceOptions(CLI::App& command, ClusterFlags& flags)
     command.add_flag("--dry-run", flags.dryRun, kRestoreDryRunHelp);
     addOption(command, "--replica jetstream:URLS|kafka:BROKERS", flags.roster.replica,
               "the broker for the partition logs, from which another machine can take over: "
-              "jetstream:nats://a:4222,nats://b:4222,nats://c:4222 (default: that of the "
-              "source, or else a private nats-server on this machine); options: "
+              "jetstream:nats://a:4222,nats://b:4222,nats://c:4222 (default: with --partitions "
+              "that of the source, or else a private nats-server on this machine); options: "
               "?prefix=NAME&replicas=N&max-bytes=SIZE&topic-config=NAME=VALUE");
     command.add_flag("--ignore-refusals", flags.ignoreRefusals,
                      "only warn if the broker or a sink refuses what the cluster needs");

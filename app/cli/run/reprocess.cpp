@@ -196,8 +196,9 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
     build.predictor = "off";
     if (hasSink && traitsOf(schema).sinkAffectsState)
         build.sinks = {"jsonl:" + folder.at("outputs.jsonl")};
-    for (const auto member : {&RunWords::policy, &RunWords::routing, &RunWords::balance,
-                              &RunWords::onPoison, &RunWords::fileOrder})
+    for (const auto member : std::to_array<std::string RunWords::*>(
+             {&RunWords::policy, &RunWords::routing, &RunWords::balance,
+                              &RunWords::onPoison, &RunWords::fileOrder}))
         build.*member = words.*member;
     build.shards = words.shards;
     build.nodes = words.nodes;

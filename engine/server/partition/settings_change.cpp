@@ -90,12 +90,6 @@ Result<bool> checkAddedSink(const SinkSettings& settings, const SinkUri& sink, c
 Status checkHistoryIsWhole(const MachineFolder& folder, const Roster& roster, RunWords words,
                            const std::vector<SinkUri>& sinks)
 {
-    // Without a broker, the only edge has all that there is.
-    PosixDisk disk;
-    if (roster.replica.empty()) {
-        FS_TRY(const bool isWhole, hasAllOutputs(disk, folder.path, sinks));
-        if (isWhole) return {};
-    }
     words.data = DataDirectory(folder.path).at("history." + std::to_string(::getpid()));
     for (std::uint32_t i = 0; i < roster.partitions; ++i) {
         FS_TRY(EngineHostOptions options, partitionOptions(words, roster, i));
