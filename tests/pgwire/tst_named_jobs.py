@@ -2,6 +2,7 @@
 import collections
 import json
 import threading
+import unittest
 
 from catalog_cluster import CatalogTest
 from program import rows_of
@@ -177,3 +178,7 @@ class ThreeMachines(NamedJobTest):
         for job in changed:
             self.await_spent(job, ann=25, bob=35, eve=sum(totals[3:]))
             self.wait_for(lambda: self.copied(job) == collections.Counter(totals))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -274,9 +274,8 @@ private:
         services_.drills = obeyDrills(*machine_, workers_, options_.folder, stopping_);
         FS_TRY_STATUS(machine_->start());
         jobs_->start(*machine_);
-        if (!isUndivided(now_.roster))
-            services_.views =
-                serveViews(options_, now_.roster, machine_->services(), strand_, &jobs_->catalog());
+        services_.views =
+            serveViews(options_, now_.roster, machine_->services(), strand_, &jobs_->catalog());
         services_.log =
             serveMachineLog(options_.folder.path, machine_->door(), machine_->services(), strand_);
         sample(strand_.wallNow(), now_.self.is(MachineRole::kNode));

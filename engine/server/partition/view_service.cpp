@@ -64,7 +64,7 @@ std::shared_ptr<void> serveViews(const MachineOptions& machine, const Roster& ro
     pg::Server* const server = machine.pgServer;
     if (server == nullptr) return {};
     server->start(
-        roster.partitions,
+        std::max(1U, roster.partitions),  // 0 until the cluster is converted
         [&services](std::uint32_t partition, SharedBytes asked) {
             services.send({{}, partition}, kViewService, std::move(asked));
         },
