@@ -62,7 +62,7 @@ class OneMachine(NamedJobTest):
         self.restart_cluster()
         self.await_spent("shop", ann=25, bob=36)
         self.assertEqual(rows_of(self.call("results", "--job", "shop").stdout),
-                         [["ann", "25"], ["bob", "36"]])
+                         [["customer", "spent"], ["ann", "25"], ["bob", "36"]])
         self.call("verify", "--data", self.cluster, "--job", "shop")
         self.assertIn("total > 0", self.rows("SHOW CREATE JOB shop")[0][1])
 

@@ -414,6 +414,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     const CtlConnection connection{flags->origin, flags->json, flags->dryRun, flags->job};
     const auto all = [ctl] { return ctl->get_subcommands([](const CLI::App*) { return true; }); };
     addCtlJobCommands(*ctl, connection, exitCode);
+    addCtlDiagnosisCommands(*ctl, connection, exitCode);
     const std::size_t forAnyJob = all().size();
     addCtlOnCallCommands(*ctl, connection, exitCode);
     for (std::size_t i = forAnyJob; i < all().size(); ++i)

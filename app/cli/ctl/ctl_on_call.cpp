@@ -210,6 +210,15 @@ private:
     CtlConnection connection_;
 };
 
+CLI::App* addPrintingCommand(CLI::App& ctl, int& exitCode, const char* name, const char* help,
+                             const std::function<Result<std::string>()>& action)
+{
+    return ctl.add_subcommand(name, help)->callback([action, &exitCode] {
+        const Result<std::string> text = action();
+        exitCode = text.ok() ? printOut(*text) : reportError(text.error());
+    });
+}
+
 }  // namespace
 
 void addStatusCommand(CLI::App& app, int& exitCode)
@@ -218,7 +227,7 @@ void addStatusCommand(CLI::App& app, int& exitCode)
     CLI::App& status =
         *app.add_subcommand("status", "show whether the job keeps up, and if not, why");
     addOrigin(status, flags->origin);
-    addOption(status, "--job NAME", flags->job, "show this view or sink that was created in psql");
+    addOption(status, "--job NAME", flags->job, "show this job, or that of this view or sink");
     status.add_flag("--json", flags->json, "print one JSON document");
     status.callback([flags, &exitCode] {
         const OnCallCommands on({flags->origin, flags->json, flags->dryRun, flags->job});
@@ -227,19 +236,21 @@ void addStatusCommand(CLI::App& app, int& exitCode)
     });
 }
 
+void addCtlDiagnosisCommands(CLI::App& ctl, const CtlConnection& connection, int& exitCode)
+{
+    const OnCallCommands on(connection);
+    addPrintingCommand(ctl, exitCode, "diagnosis",
+                       "show what is wrong, where the time goes, and what is forecast",
+                       [on] { return on.part("diagnosis"); });
+    addPrintingCommand(ctl, exitCode, "incidents",
+                       "list recent incidents with their cause, duration and effect",
+                       [on] { return on.part("incidents"); });
+}
+
 void addCtlOnCallCommands(CLI::App& ctl, const CtlConnection& connection, int& exitCode)
 {
     const OnCallCommands on(connection);
-    const auto add = [&](const char* name, const char* help, const auto& action) {
-        return ctl.add_subcommand(name, help)->callback([action, &exitCode] {
-            const Result<std::string> text = action();
-            exitCode = text.ok() ? printOut(*text) : reportError(text.error());
-        });
-    };
-    add("diagnosis", "show what is wrong, where the time goes, and what is forecast",
-        [on] { return on.part("diagnosis"); });
-    add("incidents", "list recent incidents with their cause, duration and effect",
-        [on] { return on.part("incidents"); });
+    const auto add = std::bind_front(addPrintingCommand, std::ref(ctl), std::ref(exitCode));
     const auto request = std::make_shared<MachineLogCommand>();
     CLI::App* command = add("logs", "print the end of a machine's log",
                             [on, request] { return on.logs(*request); });

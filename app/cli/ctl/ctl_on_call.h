@@ -5,6 +5,8 @@
 
 namespace foreshard {
 
+// These two also apply to the job of --job.
+void addCtlDiagnosisCommands(CLI::App& ctl, const CtlConnection& connection, int& exitCode);
 void addCtlOnCallCommands(CLI::App& ctl, const CtlConnection& connection, int& exitCode);
 
 }  // namespace foreshard

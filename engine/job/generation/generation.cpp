@@ -14,6 +14,7 @@
 #include "engine/job/generation/state_division.h"
 #include "engine/query/pipeline/plan_codec.h"
 #include "engine/query/pipeline/plan_layout.h"
+#include "engine/query/pipeline/pushed_sources.h"
 #include "engine/storage/checkpoint/checkpoint_object.h"
 #include "engine/storage/checkpoint/checkpoint_store.h"
 #include "engine/storage/control_log/assignment_core.h"
@@ -234,6 +235,17 @@ private:
         return next;
     }
 
+    // By these, a session knows whether the job has its writes. Partition 0 reads those tables.
+    std::vector<TableCounts> countsOfPushedTables() const
+    {
+        const std::vector<sql::SourceTable>& sources = after_.plan->sources;
+        if (std::ranges::none_of(sources, sql::isPushed)) return {};
+        std::vector<TableCounts> counts = progress_.front().tables;
+        for (std::size_t i = 0; i < counts.size(); ++i)
+            if (!sql::isPushed(sources.at(i))) counts[i] = {};
+        return counts;
+    }
+
     Result<std::vector<SourcePosition>> newPositions(const AssignmentEntry& bootstrap) const
     {
         std::vector<SourceCursor> shares;
@@ -251,7 +263,11 @@ private:
             if (!after_.plan) share.position.streamTimeMs = last.streamTimeMs;
             SourcePosition& position = positions.emplace_back(share.position);
             if (mutant(Mutant::kDivideWithoutPosition)) position.cursor = encodeCursor({});
-            if (after_.plan) position.stageProgress = encodeProgress(newProgress(bootstrap));
+            if (after_.plan) {
+                StageProgress progress = newProgress(bootstrap);
+                if (positions.size() == 1) progress.tables = countsOfPushedTables();
+                position.stageProgress = encodeProgress(progress);
+            }
             if (shufflesRecords(options_.schema, options_.partitions)) {
                 const SenderProgress sender{{last.streamTimeMs}, {}};
                 position = last;

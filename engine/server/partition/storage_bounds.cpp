@@ -22,7 +22,8 @@ StorageBounds StorageBounds::of(const EdgeOptions& edge, const Roster& roster)
 std::string StorageBounds::describe() const
 {
     const auto amount = [this](std::uint64_t bytes) -> std::string {
-        if (bytes > 0)
+        constexpr std::uint64_t kBeyondAnyDisk = 1ULL << 50U;
+        if (bytes > 0 && bytes < kBeyondAnyDisk)
             return "up to " + std::to_string((bytes - 1) / (1U << 20U) + 1) + " MiB of input";
         return isLimitedByAge ? "the input of its retention time" : "all input";
     };
