@@ -1,6 +1,8 @@
 #include "engine/server/services/private_broker.h"
 
 #include "engine/common/base/hex.h"
+#include "engine/common/env/real/files/directory_owner.h"
+#include "engine/common/env/real/files/lock_probe.h"
 #include "engine/common/env/real/files/posix_disk.h"
 #include "engine/common/env/real/files/private_file.h"
 #include "engine/common/env/real/helper_thread.h"
@@ -304,6 +306,12 @@ Result<std::unique_ptr<PrivateBroker>> PrivateBroker::keepRunning(const std::str
     const BrokerFolder folder(dataDirectory);
     FS_TRY(const std::optional<BrokerNote> note, readBrokerNote(folder));
     if (!note) return std::unique_ptr<PrivateBroker>();
+    // The owner could not open the files that another user's server would write.
+    if (const Status owned = checkDirectoryOwner(dataDirectory); !owned.ok()) {
+        FS_TRY(const auto running, lockHolder(folder.server().service.lockFile));
+        if (running) return std::unique_ptr<PrivateBroker>();
+        return owned.error().during("use data directory " + dataDirectory);
+    }
     auto broker = std::make_unique<SupervisedBroker>(folder, note->parsed, bind, std::move(warn));
     FS_TRY_STATUS(broker->start());
     return std::unique_ptr<PrivateBroker>(std::move(broker));
