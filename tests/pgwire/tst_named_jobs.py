@@ -69,7 +69,7 @@ class OneMachine(NamedJobTest):
         self.job("shop", "drop")
         self.assert_fails("42P01", "TABLE shop.spent")
         self.wait_for(lambda: not list(self.cluster.glob("m0/jobs/*")))
-        self.wait_for(lambda: not list(self.cluster.glob("**/streams/FS_*")))
+        self.wait_for(lambda: not list(self.cluster.glob("nats/jetstream/*/streams/FS_*")))
 
     def test_bad_jobs_and_names_are_refused(self):
         self.assertIn("nosuch", self.deploy("bad", "SELECT nosuch FROM orders", code=2).stderr)

@@ -346,15 +346,15 @@ private Q_SLOTS:
         QVERIFY(page.health().contains(u"no spare control machine"));
     }
 
-    void recoveryEstimate_includesTheElection_andYieldsToAMeasurement()
+    void recoveryEstimate_isThatOfAPartition_andYieldsToAMeasurement()
     {
         ClusterPage page;
         page.loseLeader();
         QVERIFY2(page.health().contains(u"last recovery: 2.9"), qPrintable(page.health()));
         page.now.milestones.clear();
-        page.now.partitions.clear();
+        page.now.partitions.front().recoveryEstimateMs = 1700;
         page.link.publish();
-        QVERIFY2(page.health().contains(u"worst-case recovery: 1."), qPrintable(page.health()));
+        QVERIFY2(page.health().contains(u"worst-case recovery: 1.7"), qPrintable(page.health()));
     }
 
     void text_namesAShardInEitherNotation()
