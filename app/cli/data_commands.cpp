@@ -424,7 +424,8 @@ void addVerify(CLI::App& app, int& exitCode)
         } else if (flags->proof.empty()) {
             exitCode = verify(flags->data, flags->job, flags->partition, flags->json);
         } else if (flags->partition || !flags->job.empty()) {
-            const auto folders = foldersToRead(flags->data, flags->partition, Reading::kRecords, false, flags->job);
+            const auto folders =
+                foldersToRead(flags->data, flags->partition, Reading::kRecords, false, flags->job);
             exitCode = folders.ok()
                            ? verifyProof(flags->proof, folders->front().path, {}, flags->json)
                            : reportError(folders.error());
@@ -489,7 +490,8 @@ void addDataCommands(CLI::App& app, int& exitCode)
               "rebuild only this source, as its original file")
         ->excludes("--proof");
     command->callback([flags, &exitCode] {
-        const auto folders = foldersToRead(flags->data, flags->partition, Reading::kRecords, false, flags->job);
+        const auto folders =
+            foldersToRead(flags->data, flags->partition, Reading::kRecords, false, flags->job);
         exitCode = folders.ok() ? rebuild(folders->front().path, flags->from, flags->to,
                                           flags->proof, flags->source)
                                 : reportError(folders.error());

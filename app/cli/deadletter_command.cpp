@@ -57,7 +57,8 @@ struct Flags {
 Result<std::string> listing(const Flags& flags)
 {
     FS_TRY(const std::string data, dataOrDefaultCluster(flags.data, "deadletter"));
-    FS_TRY(const auto folders, foldersToRead(data, flags.partition, Reading::kState, true, flags.job));
+    FS_TRY(const auto folders,
+           foldersToRead(data, flags.partition, Reading::kState, true, flags.job));
     PosixDisk disk;
     Json all = Json::array();
     std::string text;

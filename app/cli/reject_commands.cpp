@@ -229,7 +229,8 @@ private:
 Status list(const Flags& flags)
 {
     FS_TRY(const std::string data, dataOrDefaultCluster(flags.words.changes.data, "rejects"));
-    FS_TRY(const auto folders, foldersToRead(data, flags.partition, Reading::kRecords, true, flags.job));
+    FS_TRY(const auto folders,
+           foldersToRead(data, flags.partition, Reading::kRecords, true, flags.job));
     return Listing(flags).printAll(folders);
 }
 

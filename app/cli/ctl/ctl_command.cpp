@@ -404,7 +404,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
                     "refuse unless the shard map is at this version");
     addOption(*ctl, "--partition N", flags->partition, "address the engine of this partition");
     CLI::Option* const job = addOption(*ctl, "--job NAME", flags->job,
-                                       "address this job, or that of this materialized view or sink");
+                                       "address this job, or that of this view or sink");
     addShows(*ctl, flags, exitCode);
     addChanges(*ctl, flags, exitCode);
     addAutoscaling(*ctl, flags, exitCode);

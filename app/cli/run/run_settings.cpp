@@ -72,7 +72,8 @@ Result<RunWords> readConfiguredJob(const std::string& config, const std::string&
 }
 
 Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, PartitionChoice partition,
-                                                 Reading reading, bool takesAll, const std::string& job)
+                                                 Reading reading, bool takesAll,
+                                                 const std::string& job)
 {
     const std::string data = dataDirectoryIn(path);
     std::error_code unknown;

@@ -11,8 +11,9 @@ namespace {
 Status checkJobsMayChange(const Roster& cluster)
 {
     if (cluster.dataFormat >= kFirstFormatWithJobChanges) return {};
-    return Error{Errc::kUnsupported, "this job cannot change until the cluster has switched its "
-                                     "data format"}
+    return Error{Errc::kUnsupported,
+                 "this job cannot change until the cluster has switched its "
+                 "data format"}
         .withAdvice("upgrade all of its machines");
 }
 
@@ -93,7 +94,8 @@ void JobChanger::ask(const std::string& key, const RosterAsked& asked,
 void JobChanger::advance(std::uint64_t job, const GenerationAsked& step,
                          const std::function<void()>& done)
 {
-    ask(port_.keeper.self().key, {.wish = step, .job = job}, [](const RosterAnswered& /*all*/) {});
+    const RosterAsked asked{.wish = step, .job = job};
+    ask(port_.keeper.self().key, asked, [](const RosterAnswered& /*answer*/) {});
     done();
 }
 
@@ -102,7 +104,8 @@ std::optional<Roster> JobChanger::preparerOf(std::uint64_t generation) const
     const Roster& cluster = port_.keeper.roster();
     if (prepares(cluster.change, generation)) return cluster;
     for (const CatalogObject& object : host_.catalog->objects)
-        if (prepares(object.job.changes.change, generation)) return rosterOfJob(cluster, object.job);
+        if (prepares(object.job.changes.change, generation))
+            return rosterOfJob(cluster, object.job);
     return std::nullopt;
 }
 
@@ -123,14 +126,14 @@ Status JobChanger::manageReprocessing(const std::string& client, const Command& 
                       [&](const CatalogObject& one) { return one.job.parent == parent->job; });
         const CatalogObject* const owner = catalog.ownerOfJob(parent->job);
         if (isWanted)
-            catalog.reprocessing.push_back(
-                {.name = owner != nullptr ? catalog.fullName(*owner) + ".reprocessing"
-                                          : kReprocessingJob,
-                 .job = {.id = asked.task,
-                         .since = catalog.version + 1,
-                         .partitions = parent->change.partitions,
-                         .host = asked.sql,
-                         .parent = parent->job}});
+            catalog.reprocessing.push_back({.name = owner != nullptr
+                                                        ? catalog.fullName(*owner) + ".reprocessing"
+                                                        : kReprocessingJob,
+                                            .job = {.id = asked.task,
+                                                    .since = catalog.version + 1,
+                                                    .partitions = parent->change.partitions,
+                                                    .host = asked.sql,
+                                                    .parent = parent->job}});
         return Status{};
     }));
     return Error{Errc::kBusy, "the leader has not stored the reprocessing job yet"};

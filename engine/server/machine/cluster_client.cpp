@@ -72,8 +72,8 @@ Result<Roster> askLeader(const KeyFolder& keys, const Roster& roster, const Rost
         if (answered == nullptr || answered->id != id) return std::nullopt;
         return *answered;
     };
-    const Bytes question =
-        encodeMachineMessage({kProtocol, roster.cluster, RosterAsked{.id = id, .wish = wish, .job = roster.job}});
+    const RosterAsked asked{.id = id, .wish = wish, .job = roster.job};
+    const Bytes question = encodeMachineMessage({kProtocol, roster.cluster, asked});
     FS_TRY(const std::optional<RosterAnswered> answered,
            ask<RosterAnswered>({keys.path}, dials, question, patience, read));
     if (!answered) {
