@@ -26,14 +26,14 @@ class ElasticTest(MovingTest):
     def problem(self, text):
         self.until(lambda status: text in (status["capacity"]["problem"] or ""))
 
-    def elastic(self, name, folder=None):
+    def elastic(self, name, folder=None, flags=()):
         """Starts a machine that joins by itself."""
         host = self.machines[0].host
         token = host.folder / "token"
         if not token.exists():
             token.write_text(self.token)
         return Service(host, name, [PROGRAM, "serve", "--data", host.folder / (folder or name),
-                                    "--join", token, "--name", name]).start()
+                                    "--join", token, "--name", name]).start(*flags)
 
     def assert_undisturbed(self):
         """No worker has failed, and no shard was restored."""
