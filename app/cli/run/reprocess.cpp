@@ -197,8 +197,8 @@ Result<EngineHostOptions> buildOptions(Disk& disk, RunWords words, const StreamS
     if (hasSink && traitsOf(schema).sinkAffectsState)
         build.sinks = {"jsonl:" + folder.at("outputs.jsonl")};
     for (const auto member : std::to_array<std::string RunWords::*>(
-             {&RunWords::policy, &RunWords::routing, &RunWords::balance,
-                              &RunWords::onPoison, &RunWords::fileOrder}))
+             {&RunWords::policy, &RunWords::routing, &RunWords::balance, &RunWords::onPoison,
+              &RunWords::fileOrder}))
         build.*member = words.*member;
     build.shards = words.shards;
     build.nodes = words.nodes;

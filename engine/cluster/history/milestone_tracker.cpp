@@ -36,10 +36,7 @@ Say failoverEvent(const Milestone& failure)
 
 MilestoneTracker::MilestoneTracker(const CoordinatorView& view, MilestoneBook book,
                                    Election election)
-    : view_(view),
-      book_(std::move(book)),
-      election_(std::move(election)),
-      workers_(view.partitions().size())
+    : view_(view), book_(std::move(book)), election_(election), workers_(view.partitions().size())
 {
 }
 

@@ -13,8 +13,8 @@ inline constexpr std::uint32_t kFirstFormatWithJobChanges = 6;
 class JobChanger {
 public:
     struct Host {
-        const SharedJobCatalog& catalog;  // the keeper's version
-        std::function<void()> committed;  // updates `catalog`
+        const SharedJobCatalog& catalog;               // the keeper's version
+        std::function<void()> committed;               // updates `catalog`
         std::function<void(CatalogObject&)> describe;  // see JobSet::Options
     };
 

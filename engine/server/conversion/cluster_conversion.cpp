@@ -6,6 +6,7 @@
 #include "engine/common/base/crash_point.h"
 #include "engine/common/wire/codec.h"
 #include "engine/common/wire/partition_codec.h"
+#include "engine/job/archive/proof_range.h"
 #include "engine/job/directory/source_binding.h"
 #include "engine/server/conversion/undivided_job.h"
 #include "engine/storage/control_log/leader_history.h"

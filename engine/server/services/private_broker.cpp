@@ -149,7 +149,7 @@ public:
         if (!hold_.valid() || ::flock(hold_.get(), LOCK_EX | LOCK_NB) != 0) return;
         // The group includes the watchdog.
         if (const auto running = files_.service.runningProcess(); running.ok() && *running)
-            ::kill(-running->value(), SIGTERM);
+            ::kill(-**running, SIGTERM);
         const auto stopped = stopServices({files_.service}, controls(kBrokerStopTimeout));
         if (!stopped.ok()) warn_(stopped.error().message);
         reap();

@@ -179,6 +179,7 @@ private Q_SLOTS:
     void manyFailingJobs_haveOneIncidentEach()
     {
         std::vector<Finding> findings;
+        findings.reserve(100);
         for (int job = 0; job < 100; ++job)
             findings.push_back({finding::kSinkRefusing, EventSeverity::kError,
                                 withJobName(std::to_string(job), "it refuses")});
