@@ -237,7 +237,7 @@ class Cluster(OrderJobTest):
         self.prepare_job(secure_kafka())
         settings = sasl_login()
         for purpose, topic in (("Source", "orders"), ("Source", "payments"), ("Sink", "paid"),
-                               ("Sink", "tiers"), ("Partitioned cluster", "")):
+                               ("Sink", "tiers"), ("Cluster", "")):
             grant_documented(settings["sasl.username"], purpose, topic)
         self.start_job("SASL_SSL", write_properties(self.folder / "login", settings))
         self.catch_up()
