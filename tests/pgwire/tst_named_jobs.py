@@ -73,6 +73,7 @@ class OneMachine(NamedJobTest):
 
     def test_bad_jobs_and_names_are_refused(self):
         self.assertIn("nosuch", self.deploy("bad", "SELECT nosuch FROM orders", code=2).stderr)
+        self.assertIn("the name is empty", self.deploy("", SPENT.format(0), code=2).stderr)
         self.deploy("shop", SPENT.format(0) + COPY.format(self.folder / "out.jsonl"))
         self.wait_for(lambda: self.copied("out") == {20: 1, 35: 1, 5: 1})
         for flags in [], ["--reprocess"]:

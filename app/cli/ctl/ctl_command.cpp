@@ -403,7 +403,7 @@ void addCtlCommand(CLI::App& app, int& exitCode)
     ctl->add_option("--expect-version", flags->expectVersion,
                     "refuse unless the shard map is at this version");
     addOption(*ctl, "--partition N", flags->partition, "address the engine of this partition");
-    CLI::Option* const job = addOption(*ctl, "--job NAME", flags->job,
+    CLI::Option* const job = addJobOption(*ctl, flags->job,
                                        "address this job, or that of this view or sink");
     addShows(*ctl, flags, exitCode);
     addChanges(*ctl, flags, exitCode);

@@ -3,6 +3,7 @@
 #include "app/cli/command_tree.h"
 #include "app/cli/commands.h"
 #include "app/cli/ctl/ctl_flags.h"
+#include "app/cli/run/run_settings.h"
 #include "app/settings/add_option.h"
 #include "engine/common/base/letter_case.h"
 #include "engine/common/model/job/event_time.h"
@@ -297,7 +298,7 @@ void addDeployCommand(CLI::App& app, int& exitCode)
     flags->command.action = JobAction::kDeploy;
     CLI::App& deploy = *app.add_subcommand("deploy", "run a SQL file on a cluster, or change it");
     addOption(deploy, "file FILE", flags->file, "the SQL statements")->required();
-    addOption(deploy, "--job NAME", ctl->job, "create or change this one of the cluster's jobs");
+    addJobOption(deploy, ctl->job, "create or change this one of the cluster's jobs");
     deploy.add_flag("--dry-run", ctl->dryRun, "print the change plan, and change nothing");
     addConfirmations(deploy, *flags);
     addOrigin(deploy, ctl->origin);

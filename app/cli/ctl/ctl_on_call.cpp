@@ -3,6 +3,7 @@
 #include "app/cli/commands.h"
 #include "app/cli/ctl/ctl_flags.h"
 #include "app/cli/ctl/reply_output.h"
+#include "app/cli/run/run_settings.h"
 #include "app/settings/add_option.h"
 #include "engine/common/env/real/files/whole_file.h"
 #include "engine/common/model/plain_text.h"
@@ -227,7 +228,7 @@ void addStatusCommand(CLI::App& app, int& exitCode)
     CLI::App& status =
         *app.add_subcommand("status", "show whether the job keeps up, and if not, why");
     addOrigin(status, flags->origin);
-    addOption(status, "--job NAME", flags->job, "show this job, or that of this view or sink");
+    addJobOption(status, flags->job, "show this job, or that of this view or sink");
     status.add_flag("--json", flags->json, "print one JSON document");
     status.callback([flags, &exitCode] {
         const OnCallCommands on({flags->origin, flags->json, flags->dryRun, flags->job});

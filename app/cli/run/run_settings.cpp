@@ -122,9 +122,13 @@ Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, Partit
                  name + " has not ingested a record yet: see `foreshard cluster status`"};
 }
 
-void addJobOption(CLI::App& command, std::string& job)
+CLI::Option* addJobOption(CLI::App& command, std::string& job, std::string help)
 {
-    addOption(command, "--job NAME", job, "read this job, or that of this view or sink");
+    // An unset shell variable must not select the job without a name.
+    return addOption(command, "--job NAME", job, std::move(help))
+        ->check([](const std::string& name) -> std::string {
+            return name.empty() ? "the name is empty" : "";
+        });
 }
 
 void addPartitionOption(CLI::App& command, PartitionChoice& partition)

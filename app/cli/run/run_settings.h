@@ -8,6 +8,10 @@
 #include <string>
 #include <vector>
 
+namespace CLI {  // NOLINT(readability-identifier-naming)
+class Option;
+}
+
 namespace foreshard {
 
 // The [run] section of the file `config` and the file of --sql; either may be empty. `unused` gets
@@ -22,7 +26,8 @@ using PartitionChoice = std::optional<std::uint32_t>;
 Result<std::vector<PartitionCopy>> foldersToRead(const std::string& path, PartitionChoice partition,
                                                  Reading reading, bool takesAll = false,
                                                  const std::string& job = {});
-void addJobOption(CLI::App& command, std::string& job);
+CLI::Option* addJobOption(CLI::App& command, std::string& job,
+                          std::string help = "read this job, or that of this view or sink");
 void addPartitionOption(CLI::App& command, PartitionChoice& partition);
 
 }  // namespace foreshard
