@@ -91,7 +91,7 @@ class OneMachine(NamedJobTest):
     def test_a_backup_creates_the_job_again(self):
         self.deploy("shop", SPENT.format(0))
         self.deploy("shop", SPENT.format(10) + LARGEST, "--reprocess")
-        self.call("backup", "--to", "saved")
+        self.assertIn("read their sources again", self.call("backup", "--to", "saved").stderr)
         self.job("shop", "drop")
         self.psql(self.read("saved/catalog.sql") + self.read("saved/sinks.sql"))
         self.await_spent("shop", ann=20, bob=35)

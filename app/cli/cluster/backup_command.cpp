@@ -119,8 +119,10 @@ std::string catalogAdvice(const DataDirectory& backup)
         return std::filesystem::exists(backup.at(name), unknown);
     };
     if (!has(kCatalogScript)) return {};
+    const std::string sinks = ", and then " + backup.at(kSinksScript)
+                              + " its sinks and named jobs, which read their sources again";
     return "`psql -f " + backup.at(kCatalogScript) + "` restores the catalog and its pushed rows"
-           + (has(kSinksScript) ? ", and then " + backup.at(kSinksScript) + " its sinks" : "");
+           + (has(kSinksScript) ? sinks : "");
 }
 
 Result<CommandReply> askLeaderThrough(const MachineFolder& folder, const Command& command)
