@@ -97,13 +97,13 @@ class DesktopStory(ProgramTest):
     def drag_and_undo(self):
         user = self.user
         self.page("Shards")
-        card = user.find(r"shard 0\.5 .*join on m\d.*live")
+        card = user.find(r"shard 0\.1 .*join on m\d.*live")
         owner = re.search(r" on (m\d)", card.name)[1]
         column = user.find(rf"(?!{owner})m\d,", "table column header")
         user.drag(user.centre(card), (user.centre(column)[0], user.centre(card)[1]))
-        user.find(rf"shard 0\.5 .* on {column.name[:2]}.*live")
+        user.find(rf"shard 0\.1 .* on {column.name[:2]}.*live")
         user.click("Undo")
-        user.find(rf"shard 0\.5 .* on {owner}.*live")
+        user.find(rf"shard 0\.1 .* on {owner}.*live")
 
     def kill_leader(self):
         self.page("Cluster")
