@@ -1,8 +1,8 @@
 #pragma once
-// The TOML file behind --config. A [section] per command, in it `name = value` with the flag's long
-// name. What is not understood in it is refused with line and key, never skipped; what is, is said
-// on standard error, because a changed byte may be another sound value. A flag on the command line
-// counts more.
+// The TOML file of --config. It has one [section] per command, with `name = value` lines that use
+// the flags' long names. An unknown or invalid setting is refused with its line and key. Accepted
+// settings are printed to standard error, because a corrupted value may still be valid. A flag on
+// the command line takes precedence.
 #include "app/settings/config_text.h"
 
 #include <CLI/CLI.hpp>

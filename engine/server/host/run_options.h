@@ -76,7 +76,7 @@ struct ClusterSettings {
 
 // Adds what belongs to one process.
 struct RunWords : JobSettings, ClusterSettings {
-    std::string scenario;  // of the made-up shop; empty: none. See useScenario()
+    std::string scenario;  // the synthetic shop's scenario, or empty; see useScenario()
     std::string data;
     std::uint32_t nodes = 0;    // 0: 4, or what the data directory has
     std::uint32_t members = 0;  // 0: 1, or what the data directory has

@@ -48,7 +48,7 @@ Status StreamFiles::sync()
 {
     if (store_.empty()) return {};
     std::error_code error;
-    // A stream that was deleted and created again numbers its blocks anew.
+    // Block numbers restart when a stream is deleted and created again.
     const auto defined = std::filesystem::last_write_time(folder_ + "/meta.inf", error);
     if (std::exchange(definedAt_, defined) != defined) newestBlock_ = 0;
     if (newestBlock_ == 0) FS_TRY_STATUS(syncDefinition());
